@@ -114,5 +114,23 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- helm-java expects the name arm64, which Java does not use on Linux. It would download its library during the
+      tests, and their JVMs would write the same file at the same time. -->
+    <profile>
+      <id>helm-on-arm64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>com.marcnuri.helm-java</groupId>
+          <artifactId>linux-arm64</artifactId>
+          <version>${helm.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

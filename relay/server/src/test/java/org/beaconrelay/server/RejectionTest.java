@@ -1,7 +1,6 @@
 package org.beaconrelay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -85,12 +84,16 @@ final class RejectionTest {
   /// What has still to arrive could come too late for a portion.
   private static void fillReceiveBuffer(Loopback.Connection connection) throws Exception {
     Syscalls syscalls = new Syscalls();
-    int _ = syscalls.fixReceiveBuffer(connection.fd(), 4 * MIB);
+    // Linux enlarges the buffer for this mark. Unlike SO_RCVBUF, it ignores net.core.rmem_max.
+    assertThat(syscalls.reportReadableFrom(connection.fd(), 3 * MIB)).isZero();
+    assertThat(syscalls.reportReadableFrom(connection.fd(), 1)).isZero();
     for (int i = 0; i < 1_000 && syscalls.unreadBytes(connection.fd()) < 2 * MIB; i++) {
       connection.endpoint().write(ByteBuffer.allocate(MIB));
       Thread.sleep(5);
     }
-    assumeTrue(syscalls.unreadBytes(connection.fd()) >= 2 * MIB, "net.core.rmem_max is too small");
+    assertThat(syscalls.unreadBytes(connection.fd()))
+        .as("unread bytes, if net.ipv4.tcp_rmem allows the usual 6 MiB")
+        .isGreaterThanOrEqualTo(2 * MIB);
   }
 
   private final class DrivenLoop implements EventLoop {

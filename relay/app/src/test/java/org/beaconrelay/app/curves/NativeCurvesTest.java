@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -20,23 +24,43 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Maven's class path has the library for x86_64 first. NativeCurvesIT runs on any architecture.
-@EnabledOnOs(architectures = "amd64")
+/// NativeCurvesIT tests how a real process loads the library.
 final class NativeCurvesTest {
   private static final String OURS = "BeaconCurves";
   private static final String JDK = "SunEC";
   private static final byte[] MESSAGE = {1, 2, 3};
+  private static final Provider LIBRARY = loadForThisProcessor();
 
   private final List<String> warnings = new ArrayList<>();
+
+  /// Maven's class path has a jar for each processor, and that for x86_64 hides the other one.
+  private static Provider loadForThisProcessor() {
+    String processor = System.getProperty("os.arch").equals("amd64") ? "x86_64" : "aarch_64";
+    String jar =
+        Stream.of(System.getProperty("java.class.path").split(":", -1))
+            .filter(file -> file.contains("AmazonCorretto") && file.endsWith(processor + ".jar"))
+            .findAny()
+            .orElseThrow();
+    try {
+      URL[] only = {Path.of(jar).toUri().toURL()};
+      return (Provider)
+          new URLClassLoader(only, ClassLoader.getPlatformClassLoader())
+              .loadClass("com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider")
+              .getField("INSTANCE")
+              .get(null);
+    } catch (IOException | ReflectiveOperationException e) {
+      throw new LinkageError("cannot load " + jar, e);
+    }
+  }
 
   private void install(Supplier<Provider> loader) {
     Security.insertProviderAt(new NativeCurves(loader, warnings::add), 1);
@@ -74,7 +98,7 @@ final class NativeCurvesTest {
     "secp256r1, 1.2.840.10045.4.3.4"
   })
   void eachAcceptsTheSignaturesOfTheOther(String curve, String algorithm) throws Exception {
-    install(NativeCurves::load);
+    install(() -> LIBRARY);
     KeyPair keys = keys(curve, Security.getProvider(JDK));
     Signature ours = Signature.getInstance(algorithm);
     Signature jdk = Signature.getInstance(algorithm, JDK);
@@ -86,9 +110,9 @@ final class NativeCurvesTest {
   @ParameterizedTest
   @ValueSource(strings = {"secp224r1", "secp256k1"})
   void aCurveThatTheJdkRefusesStaysRefused(String curve) throws Exception {
-    install(NativeCurves::load);
-    KeyPair weak = keys(curve, NativeCurves.load());
-    byte[] signature = sign(Signature.getInstance("SHA256withECDSA", NativeCurves.load()), weak);
+    install(() -> LIBRARY);
+    KeyPair weak = keys(curve, LIBRARY);
+    byte[] signature = sign(Signature.getInstance("SHA256withECDSA", LIBRARY), weak);
     PublicKey shown =
         KeyFactory.getInstance("EC")
             .generatePublic(new X509EncodedKeySpec(weak.getPublic().getEncoded()));
@@ -101,7 +125,7 @@ final class NativeCurvesTest {
 
   @Test
   void noChangedByteOfACertificatePasses() throws Exception {
-    install(NativeCurves::load);
+    install(() -> LIBRARY);
     X509Certificate own = SelfSigned.make("a", List.of("a"), InstantSource.system()).certificate();
     assertThat(holds(own.getEncoded(), OURS)).isTrue();
     for (int i = 0; i < own.getEncoded().length; i++) {
@@ -130,7 +154,7 @@ final class NativeCurvesTest {
   @Test
   void aNewKeyIsOneOfTheJdk() throws Exception {
     KeyPair before = CertificateAuthority.newKeys();
-    install(NativeCurves::load);
+    install(() -> LIBRARY);
     KeyPair keys = keys("secp256r1", Security.getProvider(OURS));
     assertThat(keys.getPrivate()).hasSameClassAs(before.getPrivate());
     assertThat(keys.getPrivate().getEncoded()).hasSameSizeAs(before.getPrivate().getEncoded());

@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -148,10 +149,13 @@ final class SendQueueTest {
   }
 
   @Test
-  void aLongQueueHasNoBbrEvenIfTheHostHas() throws Exception {
+  void aLongQueueReplacesBbr() throws Exception {
+    // For root, Linux loads the module. Other users get only what the host allows.
+    assumeTrue(socket.descriptor.trySetCongestionControl("bbr"), "BBR");
+
     stallAfterFastReading(() -> {});
 
-    assertThat(socket.descriptor.congestionControl()).isNotEmpty().doesNotStartWith("bbr");
+    assertThat(socket.descriptor.congestionControl()).isEqualTo("reno");
   }
 
   @Test
