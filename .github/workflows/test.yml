@@ -22,6 +22,7 @@ jobs:
     permissions:
       contents: read
     container:
+      # It also selects the version of containerd, which must suit the Kubernetes of .ci/run.
       image: debian:12
       # Tests create namespaces, mount file systems and boot a Debian.
       options: --privileged --init --ulimit nofile=20000:20000

@@ -39,6 +39,16 @@ final class WorkflowTest {
     assertThat(image("release.yml", "build")).isEqualTo(image("test.yml", "test"));
   }
 
+  /// Debian 12 has containerd 1.6, which kubelet is to refuse from 1.38 on.
+  @Test
+  void kubernetesSuitsTheContainerdOfTheTests() throws IOException {
+    assertThat(image("test.yml", "test")).isEqualTo("debian:12");
+    assertThat(Release.PROJECT.resolve(".ci/run"))
+        .content()
+        .containsPattern("local kubernetes=1\\.3[0-7]\n")
+        .doesNotContainPattern(":kubernetes-(server|node|client)(?!=\\$kubernetes)");
+  }
+
   @Test
   void aReleaseWaitsForEachPartOfEachTier() throws IOException {
     assertThat(job("release.yml", "build").get("needs")).hasToString("[\"test\",\"system\"]");
