@@ -35,12 +35,17 @@ app.kubernetes.io/name: {{ include "endpoint.application" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{- /* A version can have a plus: Flux appends +DIGEST. A label cannot, and must end with a letter or digit. */ -}}
+{{- define "endpoint.labelValue" -}}
+{{ . | replace "+" "_" | trunc 63 | trimAll "-_." | quote }}
+{{- end }}
+
 {{- define "endpoint.ownLabels" -}}
 {{ include "endpoint.selector" . }}
 app.kubernetes.io/component: {{ include "endpoint.role" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/version: {{ include "endpoint.labelValue" .Chart.AppVersion }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+helm.sh/chart: {{ include "endpoint.labelValue" (print .Chart.Name "-" .Chart.Version) }}
 {{- end }}
 
 {{- /* In a merge, the first value of a label holds. So no value can break a selector. */ -}}

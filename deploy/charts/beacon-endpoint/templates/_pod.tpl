@@ -99,7 +99,7 @@ tolerations:
 {{- $identity := include "endpoint.identity" . }}
 {{- $store := .Values.bridge.identity.store | default dict }}
 {{- with .Values.image }}
-image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default ($.Chart.AppVersion | replace "+" "_") }}{{ end }}
 {{- with .pullPolicy }}
 imagePullPolicy: {{ . }}
 {{- end }}

@@ -26,11 +26,16 @@ app.kubernetes.io/name: {{ include "relay.application" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{- /* A version can have a plus: Flux appends +DIGEST. A label cannot, and must end with a letter or digit. */ -}}
+{{- define "relay.labelValue" -}}
+{{ . | replace "+" "_" | trunc 63 | trimAll "-_." | quote }}
+{{- end }}
+
 {{- define "relay.ownLabels" -}}
 {{ include "relay.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/version: {{ include "relay.labelValue" .Chart.AppVersion }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+helm.sh/chart: {{ include "relay.labelValue" (print .Chart.Name "-" .Chart.Version) }}
 {{- end }}
 
 {{- /* In a merge, the first value of a label holds. So no value can break a selector. */ -}}

@@ -53,7 +53,7 @@ spec:
       containers:
         - name: relay
           {{- with .Values.image }}
-          image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+          image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default ($.Chart.AppVersion | replace "+" "_") }}{{ end }}
           {{- with .pullPolicy }}
           imagePullPolicy: {{ . }}
           {{- end }}

@@ -68,6 +68,17 @@ record Chart(Path folder) {
     return new Chart(copy).render(values);
   }
 
+  /// A copy with other versions, as Flux or `helm package` makes one.
+  Chart withVersions(String version, String appVersion, Path temporary) throws IOException {
+    Path copy = copyTo(temporary);
+    Path file = copy.resolve("Chart.yaml");
+    JsonObject metadata = Yaml.read(Files.readString(file));
+    metadata.addProperty("version", version);
+    metadata.addProperty("appVersion", appVersion);
+    Files.writeString(file, metadata.toString());
+    return new Chart(copy);
+  }
+
   private Path copyTo(Path temporary) throws IOException {
     Path copy = temporary.resolve(folder.getFileName());
     try (Stream<Path> files = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {

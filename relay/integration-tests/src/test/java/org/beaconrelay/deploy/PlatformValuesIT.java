@@ -8,9 +8,11 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +63,25 @@ final class PlatformValuesIT {
         .isEqualTo(Yaml.read("{app.kubernetes.io/name: edge, app.kubernetes.io/instance: beacon}"));
     assertThat(manifests.the("PodMonitor").toString())
         .contains("\"replacement\":\"%s\"".formatted(chart.folder().getFileName()));
+  }
+
+  /// Flux appends the digest of a chart to its version.
+  @Test
+  void aVersionWithAPlusGivesValidLabelsAndAValidTag(@TempDir Path folder) throws IOException {
+    Manifests manifests = chart.withVersions("1.2.3+4fda46", "1.2.3+7", folder).render(ofRole);
+    assertThat(manifests.all())
+        .allSatisfy(one -> assertThat(one.toString()).doesNotContain("1.2.3+"));
+    assertThat(at(manifests.pod(), "metadata", "labels").toString())
+        .contains("\"%s-1.2.3_4fda46\"".formatted(chart.folder().getFileName()), "\"1.2.3_7\"");
+    assertThat(manifests.container().get("image").getAsString()).endsWith(":1.2.3_7");
+  }
+
+  @Test
+  void aLongVersionIsCutToAValidLabel(@TempDir Path folder) throws IOException {
+    String version = "1.2.3+" + "ab.".repeat(30) + "c"; // a cut can end with a dot
+    Manifests manifests = chart.withVersions(version, version, folder).render(ofRole);
+    assertThat(at(manifests.pod(), "metadata", "labels").asMap().values())
+        .allMatch(label -> label.getAsString().matches("[\\w.-]{0,62}\\p{Alnum}"));
   }
 
   @Test
