@@ -5,7 +5,7 @@ beacon:
   enabled: true
 
   # Number of relays, at most 10. They act as one: it does not matter which of them a bridge or a
-  # broker reaches. Beside an autoscaler, write null.
+  # broker reaches. For an autoscaler, see the README.
   replicas: 3
 
   # Name of an existing secret with tls.crt, tls.key and ca.crt, with which replicas trust each other.

@@ -32,6 +32,22 @@
 {{- fail (printf "securityContext is that of the container: move %s to podSecurityContext" .) }}
 {{- end }}
 {{- end }}
+{{- /* When an upgrade removes the number from a Deployment, Kubernetes sets it to 1. */}}
+{{- if and .Values.beacon.enabled .Release.IsUpgrade (kindIs "invalid" .Values.beacon.replicas) }}
+{{- $name := include "relay.name" . }}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- if gt $running 1 }}
+{{- $hasAutoscaler := false }}
+{{- range (lookup "autoscaling/v2" "HorizontalPodAutoscaler" .Release.Namespace "").items }}
+{{- if and (eq .spec.scaleTargetRef.kind "Deployment") (eq .spec.scaleTargetRef.name $name) }}
+{{- $hasAutoscaler = true }}
+{{- end }}
+{{- end }}
+{{- if not $hasAutoscaler }}
+{{- fail (printf "beacon.replicas is null, and the Deployment %s has no HorizontalPodAutoscaler, so Kubernetes could stop all but one of the %d relays: set beacon.replicas to %d" $name $running $running) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- /* Helm would change Service and NetworkPolicy before it fails on the Deployment. They would then select no pod. */}}
 {{- if and .Values.beacon.enabled .Release.IsUpgrade }}
 {{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace (include "relay.name" .) | dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" }}

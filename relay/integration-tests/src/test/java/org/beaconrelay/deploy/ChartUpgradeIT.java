@@ -16,7 +16,7 @@ final class ChartUpgradeIT {
   @Needs(
       value = {"helm", "kube-apiserver", "kubectl", "etcd", "ip", "openssl"},
       root = true)
-  void anOpenRelayStaysOpenAndNoUpgradeDropsAnAccessList() throws Exception {
+  void anOpenRelayStaysOpenAndNoUpgradeDropsAnAccessListOrRelays() throws Exception {
     Run run = Run.of(Release.PROJECT, "relay/integration-tests/src/test/cluster/lists");
     assertThat(run.exitCode()).as(run.output()).isZero();
   }

@@ -180,12 +180,20 @@ final class RelayChartIT {
   @Test
   void aSingleRelayCanBeScaled() throws IOException {
     Manifests three = Chart.RELAY.render(Yaml.read("{beacon: {replicas: 3}}"));
-    for (String replicas : List.of("1", "10", "null")) {
+    for (String replicas : List.of("1", "10")) {
       Manifests one = Chart.RELAY.render(Yaml.read("{beacon: {replicas: %s}}".formatted(replicas)));
       assertThat(one.pod()).isEqualTo(three.pod());
       assertThat(one.the("NetworkPolicy")).isEqualTo(three.the("NetworkPolicy"));
       assertThat(one.of("Service")).isEqualTo(three.of("Service"));
     }
+  }
+
+  /// As Argo CD renders it. ChartUpgradeIT tests what an upgrade refuses.
+  @Test
+  void withoutAClusterNullLeavesTheNumberToAnAutoscaler() throws IOException {
+    JsonObject values = JsonParser.parseString("{'beacon': {'replicas': null}}").getAsJsonObject();
+    assertThat(Manifests.at(Chart.RELAY.render(values).the("Deployment"), "spec").keySet())
+        .doesNotContain("replicas");
   }
 
   @Test
