@@ -196,8 +196,10 @@ final class ArchitectureTest {
           entry(TERMINAL, List.of(PKI, PICOCLI)),
           entry(CURVES, List.of(TERMINAL, "com.amazon.corretto.crypto.provider")),
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
-          entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),
-          entry(OPTIONS, List.of(VALUES, TERMINAL, LOG, CLUSTER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
+          entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, LINUX, SETTINGS, ENDPOINT)),
+          entry(
+              OPTIONS,
+              List.of(VALUES, TERMINAL, LOG, CLUSTER, SERVER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
           entry(
               TAKE_OVER,
               List.of(ADMIN, SUPERVISOR, VALUES, TERMINAL, SERVER, LINUX, ENDPOINT, PKI, PROTOCOL)),

@@ -61,7 +61,7 @@ public record HostLimits(
         clampToInt(setting(settings.resolve("pipe-max-size"), DEFAULT_PIPE_MAX_SIZE)),
         Long.parseLong(setting(settings.resolve("pipe-user-pages-soft"), DEFAULT_PIPE_USER_PAGES)),
         isPrivileged(proc.resolve("self")),
-        Math.min(hostBytes, ContainerMemory.limitBytes(root)));
+        Math.min(hostBytes, ControlGroup.maxMemoryBytes(root)));
   }
 
   /// The kernel checks these capabilities in the initial user namespace. So they are of no use to
@@ -85,6 +85,23 @@ public record HostLimits(
 
   private static int readOpenFiles(Path proc) {
     return clampToInt(field(lines(proc.resolve("self/limits")), "Max open files", 3));
+  }
+
+  /// Reads only the number of threads that this process may have, together with others of its
+  /// control group or user.
+  ///
+  /// @throws UncheckedIOException if /proc cannot be read
+  public static int readMaxTasks() {
+    try {
+      return readMaxTasks(Path.of("/"));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the limits of this host", e);
+    }
+  }
+
+  static int readMaxTasks(Path root) throws IOException {
+    int ofUser = clampToInt(field(lines(root.resolve("proc/self/limits")), "Max processes", 2));
+    return (int) Math.min(ofUser, ControlGroup.maxTasks(root));
   }
 
   /// Whether this host has an IPv6 address, and this process may use it.

@@ -74,6 +74,21 @@ final class HostLimitsTest {
     assertThat(HostLimits.read(root).memoryBytes()).isEqualTo(8L << 30);
   }
 
+  @Test
+  void theLowestLimitOnTasksCounts() throws IOException {
+    write("proc/self/limits", "Max processes             unlimited   unlimited   processes");
+    assertThat(HostLimits.readMaxTasks(root)).isEqualTo(Integer.MAX_VALUE);
+    write("proc/self/limits", "Max processes             500         900         processes");
+    assertThat(HostLimits.readMaxTasks(root)).isEqualTo(500);
+    write("proc/self/cgroup", "0::/pod/relay");
+    write("sys/fs/cgroup/pod/relay/pids.max", "max");
+    write("sys/fs/cgroup/pod/pids.max", "200");
+    assertThat(HostLimits.readMaxTasks(root)).isEqualTo(200);
+    write("proc/self/cgroup", "5:pids:/docker/a");
+    write("sys/fs/cgroup/pids/pids.max", "100");
+    assertThat(HostLimits.readMaxTasks(root)).isEqualTo(100);
+  }
+
   /// Such as MemoryMax= of a unit, or of its slice.
   @Test
   void theLowestLimitOfAllGroupsCounts() throws IOException {

@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.HostLimits;
+import org.beaconrelay.server.TaskLimit;
 import org.beaconrelay.server.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// The facts about a host that the defaults of a relay depend on.
 ///
 /// @param heapBytes maximum heap of this JVM
-/// @param cores processors that this process can use
+/// @param cores processors that this process can use within its [TaskLimit]
 /// @param ipv6 whether an interface has an IPv6 address, and this process may use it
 /// @param ioUringProbe tries io_uring, and returns why it cannot be used, or null
 public record Host(
@@ -28,7 +29,7 @@ public record Host(
     return new Host(
         HostLimits.read(),
         Runtime.getRuntime().maxMemory(),
-        Runtime.getRuntime().availableProcessors(),
+        TaskLimit.read().usableOf(Runtime.getRuntime().availableProcessors()),
         HostLimits.hasIpv6(),
         Transport.IO_URING::fault);
   }

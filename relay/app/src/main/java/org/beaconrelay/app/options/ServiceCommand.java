@@ -7,6 +7,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.server.TaskLimit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -31,6 +32,10 @@ public abstract class ServiceCommand implements Subcommand {
     "1:any other error"
   };
 
+  /// They set the number of Netty's event loops, and of the threads that carry virtual ones.
+  private static final List<String> CORE_PROPERTIES =
+      List.of("io.netty.availableProcessors", "jdk.virtualThreadScheduler.parallelism");
+
   private final String name;
   private final OptionSet options;
 
@@ -52,6 +57,29 @@ public abstract class ServiceCommand implements Subcommand {
   /// Where its log of JSON lines goes.
   protected Destination jsonLog(OptionValues values) {
     return new Destination.Off();
+  }
+
+  /// How many event loops it has if no limit forbids that.
+  protected int wantedEventLoops(OptionValues values) {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
+  /// Call it before the first virtual thread or event loop is created.
+  private void fitThreads(OptionValues values) {
+    TaskLimit limit = TaskLimit.read();
+    int cores = Runtime.getRuntime().availableProcessors();
+    int usable = limit.usableOf(cores);
+    if (usable < cores) {
+      for (String property : CORE_PROPERTIES) {
+        System.getProperties().putIfAbsent(property, String.valueOf(usable));
+      }
+    }
+    int wanted = wantedEventLoops(values);
+    if (limit.maxTasks() < TaskLimit.neededFor(wanted)) {
+      values.warn(
+          "the limit of %d tasks (pids.max, TasksMax or ulimit -u) is too low for %d event loops, so the default is %d. Raise it to %d"
+              .formatted(limit.maxTasks(), wanted, usable, TaskLimit.neededFor(wanted)));
+    }
   }
 
   @Override
@@ -79,6 +107,7 @@ public abstract class ServiceCommand implements Subcommand {
     OptionValues values = OptionFlags.read(options, arguments, terminal.environment());
     boolean checkOnly = values.get(OptionSet.CHECK_CONFIG);
     Terminal log = checkOnly ? terminal : terminal.ofService(values.get(OptionSet.LOG_LEVEL));
+    fitThreads(values);
     HostNames.prepare(log);
     Service service = configure(values);
     if (service == null || !values.problems().isEmpty()) {

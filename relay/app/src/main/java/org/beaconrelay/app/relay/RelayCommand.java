@@ -1,6 +1,7 @@
 package org.beaconrelay.app.relay;
 
 import java.util.List;
+import java.util.Objects;
 import org.beaconrelay.app.doctor.Host;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.options.OptionValues;
@@ -30,6 +31,12 @@ public final class RelayCommand extends ServiceCommand {
   @Override
   protected Service configure(OptionValues values) {
     return RelayConfigReader.read(values, Host.read());
+  }
+
+  @Override
+  protected int wantedEventLoops(OptionValues values) {
+    return Objects.requireNonNullElse(
+        values.find(RelayOptions.EVENT_LOOPS), super.wantedEventLoops(values));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint.net;
 
+import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +27,9 @@ public final class IoLoops {
     this.all = all;
   }
 
-  /// One for each processor.
+  /// One for each processor, unless the property `io.netty.availableProcessors` has fewer.
   public static IoLoops start(String name) {
-    return start(name, Runtime.getRuntime().availableProcessors());
+    return start(name, NettyRuntime.availableProcessors());
   }
 
   public static IoLoops start(String name, int count) {

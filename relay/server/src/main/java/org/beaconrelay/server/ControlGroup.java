@@ -5,23 +5,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The memory limit of the control group of this process, which a container or a systemd unit sets.
-final class ContainerMemory {
-  private ContainerMemory() {}
+/// The limits of the control group of this process, which a container or a systemd unit sets. Each
+/// is the lowest of the group and of those above it, or [Long#MAX_VALUE] if there is none.
+final class ControlGroup {
+  private ControlGroup() {}
 
-  /// The lowest limit of the group and of those above it; [Long#MAX_VALUE] if there is none.
-  ///
   /// @param root has `proc` and `sys`
-  static long limitBytes(Path root) throws IOException {
+  static long maxMemoryBytes(Path root) throws IOException {
+    return limit(root, "memory", "memory.max", "memory.limit_in_bytes");
+  }
+
+  /// @param root has `proc` and `sys`
+  static long maxTasks(Path root) throws IOException {
+    return limit(root, "pids", "pids.max", "pids.max");
+  }
+
+  private static long limit(Path root, String controller, String file, String fileOfVersion1)
+      throws IOException {
     long limit = Long.MAX_VALUE;
     // A line is `0::GROUP` in version 2, and `NUMBER:CONTROLLERS:GROUP` in version 1 (cgroups(7)).
     for (String line : linesIfReadable(root.resolve("proc/self/cgroup"))) {
       String[] parts = line.split(":", 3);
       if (parts[1].isEmpty()) {
-        limit = Math.min(limit, lowest(root.resolve("sys/fs/cgroup"), parts[2], "memory.max"));
-      } else if (List.of(parts[1].split(",", -1)).contains("memory")) {
-        Path hierarchy = root.resolve("sys/fs/cgroup/memory");
-        limit = Math.min(limit, lowest(hierarchy, parts[2], "memory.limit_in_bytes"));
+        limit = Math.min(limit, lowest(root.resolve("sys/fs/cgroup"), parts[2], file));
+      } else if (List.of(parts[1].split(",", -1)).contains(controller)) {
+        Path hierarchy = root.resolve("sys/fs/cgroup").resolve(controller);
+        limit = Math.min(limit, lowest(hierarchy, parts[2], fileOfVersion1));
       }
     }
     return limit;

@@ -1,0 +1,85 @@
+package org.beaconrelay.app.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.EndpointFiles;
+import org.beaconrelay.app.fixtures.RelayJar;
+import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Processes that see 64 cores, and have a limit on tasks. The kernel does not hold root to `ulimit
+/// -u`, so the other processes of the host do not count.
+@Needs(value = "prlimit", root = true)
+final class TaskLimitIT {
+  private static final String WARNING =
+      "the limit of 100 tasks (pids.max, TasksMax or ulimit -u) is too low for %d event loops, so"
+          + " the default is 15. Raise it to %d";
+
+  @TempDir private Path folder;
+
+  private static List<String> limitedTo(int tasks) {
+    return List.of(
+        "prlimit", "--nproc=" + tasks, "env", "JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=64");
+  }
+
+  @Test
+  void aRelayHasFewerLoops() throws Exception {
+    try (RelayJar relay = RelayJar.readyBy(limitedTo(100), folder)) {
+      relay.awaitErr(WARNING.formatted(64, 296));
+      relay.terminate();
+      assertThat(relay.awaitEnd().out()).contains(" event-loops=15(derived) ");
+    }
+  }
+
+  @Test
+  void aRelayWarnsOfTooManyConfiguredLoops() throws Exception {
+    try (RelayJar relay = RelayJar.readyBy(limitedTo(100), folder, "--event-loops=16")) {
+      relay.awaitErr(WARNING.formatted(16, 104));
+    }
+  }
+
+  @Test
+  void aRelayWithEnoughTasksUsesAllCores() throws Exception {
+    try (RelayJar relay = RelayJar.readyBy(limitedTo(296), folder)) {
+      relay.terminate();
+      assertThat(relay.awaitEnd().out()).contains(" event-loops=64(derived) ");
+      assertThat(relay.err()).doesNotContain("tasks");
+    }
+  }
+
+  @Test
+  void aBridgeHasFewerLoops() throws Exception {
+    List<String> arguments = new ArrayList<>(List.of("bridge", "--admin=off"));
+    arguments.addAll(List.of("--relay=127.0.0.1:1", "--service=127.0.0.1:1"));
+    arguments.addAll(EndpointFiles.make(folder).options("bridge"));
+    try (BeaconProcess bridge = BeaconProcess.start(limitedTo(100), folder, arguments)) {
+      bridge.awaitReady();
+      bridge.awaitErr(WARNING.formatted(64, 296));
+      assertThat(epollInstances(bridge)).isBetween(15L, 30L);
+    }
+  }
+
+  /// Each event loop has one, also before its thread starts. The JDK has a few of its own.
+  private static long epollInstances(BeaconProcess process) throws IOException {
+    try (Stream<Path> descriptors =
+        Files.list(Path.of("/proc/" + process.figures().pid() + "/fd"))) {
+      return descriptors.filter(TaskLimitIT::isEpoll).count();
+    }
+  }
+
+  private static boolean isEpoll(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().equals("anon_inode:[eventpoll]");
+    } catch (IOException _) {
+      return false; // it was closed meanwhile
+    }
+  }
+}
