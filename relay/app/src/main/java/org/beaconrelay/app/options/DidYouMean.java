@@ -17,6 +17,7 @@ public final class DidYouMean {
     int tolerance = word.length() < SHORT ? 1 : 2;
     String typed = word.toLowerCase(Locale.ROOT);
     return names.stream()
+        .filter(name -> Math.abs(name.length() - typed.length()) <= tolerance)
         .min(Comparator.comparingInt(name -> distance(typed, name.toLowerCase(Locale.ROOT))))
         .filter(name -> distance(typed, name.toLowerCase(Locale.ROOT)) <= tolerance)
         .map(name -> "; did you mean " + name + "?")

@@ -1,9 +1,9 @@
 package org.beaconrelay.app.options;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,8 +26,12 @@ public final class OptionValues {
   private final Map<String, String> environment;
   private final Problems problems;
   private final @Nullable ConfigFile configFile;
-  private final List<String> warnings = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
   private final Map<Option<?>, String> shown = new HashMap<>();
+
+  /// Making one reads the whole value, which can have a problem for each of its parts.
+  private final Map<Option<?>, String> labels = new HashMap<>();
+
   private final Set<Option<?>> derived = new HashSet<>();
   private final Set<Option<?>> defaults = new HashSet<>();
 
@@ -154,7 +158,7 @@ public final class OptionValues {
   public void refuse(Option<?> option, String advice) {
     Setting setting = settings.get(option);
     if (setting != null) {
-      problems.add(setting.label(option), advice);
+      problems.add(labels.computeIfAbsent(option, setting::label), advice);
     }
   }
 

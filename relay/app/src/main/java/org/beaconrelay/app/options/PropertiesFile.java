@@ -1,14 +1,17 @@
 package org.beaconrelay.app.options;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.pki.TextEncoding;
 import org.beaconrelay.endpoint.text.IoProblems;
@@ -21,11 +24,14 @@ final class PropertiesFile {
   /// An invitation, or a URL with a password. The same options can also name a file or a host.
   private static final Pattern SECRET = Pattern.compile("beacon(join)?1_|:.*@");
 
+  /// Enough for 150,000 lines of `deny-from`.
+  static final int MAX_BYTES = 4 << 20;
+
   private final OptionSet options;
   private final Path path;
   private final Problems problems;
   private final Consumer<String> warnings;
-  private final Map<Option<?>, Setting> settings = new HashMap<>();
+  private final Map<Option<?>, List<Setting>> settings = new HashMap<>();
   private final Map<Option<?>, Integer> lines = new HashMap<>();
 
   private PropertiesFile(
@@ -50,17 +56,31 @@ final class PropertiesFile {
       // Each line of a pasted key is a name here, and the last one can be too short to recognise.
       boolean showsNames = entries.stream().noneMatch(entry -> SecretText.isIn(entry.key()));
       entries.forEach(entry -> file.add(entry, showsNames));
-      return file.settings;
+      return file.settings.entrySet().stream()
+          .collect(Collectors.toMap(Map.Entry::getKey, each -> joined(each.getValue())));
     } catch (BadValueException e) {
       problems.add(config.label(OptionSet.CONFIG), e.advice());
       return Map.of();
     }
   }
 
+  /// One value from all lines of an option, with the place of the last.
+  private static Setting joined(List<Setting> lines) {
+    return lines.size() == 1
+        ? lines.getFirst()
+        : lines.getLast().with(lines.stream().map(Setting::text).collect(Collectors.joining(",")));
+  }
+
   /// @return an empty text if there is a problem
   private String text() {
-    try {
-      String text = TextEncoding.decode(Files.readAllBytes(path));
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        problems.add(
+            "file " + path, "is larger than %d MiB: shorten it".formatted(MAX_BYTES >> 20));
+        return "";
+      }
+      String text = TextEncoding.decode(bytes);
       int unknown = text.indexOf(TextEncoding.UNKNOWN);
       if (unknown < 0) {
         return text;
@@ -98,15 +118,13 @@ final class PropertiesFile {
     if (option.type().isSecret() && SECRET.matcher(entry.value()).find()) {
       CertificateFiles.warnIfReadableByOthers(warnings, "value of %s in".formatted(key), path);
     }
-    Setting setting = new Setting(entry.value(), "file", place);
-    Setting earlier = settings.get(option);
-    if (earlier == null) {
-      settings.put(option, setting);
-      lines.put(option, entry.line());
-    } else if (option.type().isList()) {
-      settings.put(option, setting.with(earlier.text() + "," + setting.text()));
+    Integer firstLine = lines.putIfAbsent(option, entry.line());
+    if (firstLine == null || option.type().isList()) {
+      settings
+          .computeIfAbsent(option, _ -> new ArrayList<>())
+          .add(new Setting(entry.value(), "file", place));
     } else {
-      problems.add(place, "is already in line %d: remove one".formatted(lines.get(option)));
+      problems.add(place, "is already in line %d: remove one".formatted(firstLine));
     }
   }
 

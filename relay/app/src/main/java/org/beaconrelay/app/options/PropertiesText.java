@@ -25,11 +25,14 @@ public final class PropertiesText {
   /// The rest of a URL whose password has a `#`.
   private static final Pattern REST_OF_URL = Pattern.compile("#.*@[^@\\s]+:[0-9]+/?\\s*");
 
+  private static final Pattern CODE_UNIT = Pattern.compile("[0-9A-Fa-f]{4}");
+
   private final String text;
   private final List<Entry> entries = new ArrayList<>();
   private int at;
   private int line = 1;
   private int endOfEscape;
+  private int endOfPassword;
   private boolean hasOddEscape;
 
   private PropertiesText(String text) {
@@ -117,10 +120,22 @@ public final class PropertiesText {
     if (peek() != '#' || at == endOfEscape || !isBlank(text.charAt(at - 1))) {
       return false;
     }
-    String before = value.toString().stripTrailing();
-    boolean isQuoted = before.startsWith("\"") || before.startsWith("'");
-    boolean isClosed = before.length() > 1 && before.endsWith(before.substring(0, 1));
-    return (!isQuoted || isClosed) && !REST_OF_URL.matcher(restOfLine()).matches();
+    if (at < endOfPassword || isInQuotes(value)) {
+      return false;
+    }
+    if (REST_OF_URL.matcher(restOfLine()).matches()) {
+      endOfPassword = at + restOfLine().lastIndexOf('@');
+    }
+    return at >= endOfPassword;
+  }
+
+  private static boolean isInQuotes(StringBuilder value) {
+    int last = value.length() - 1;
+    while (last > 0 && Character.isWhitespace(value.charAt(last))) {
+      last--;
+    }
+    boolean isOpened = last >= 0 && (value.charAt(0) == '"' || value.charAt(0) == '\'');
+    return isOpened && (last == 0 || value.charAt(last) != value.charAt(0));
   }
 
   /// Takes one character, which may be written as an escape, or nothing at the end of a line that
@@ -148,7 +163,7 @@ public final class PropertiesText {
       case 'r' -> takeOdd(target, '\r');
       case 'f' -> takeOdd(target, '\f');
       default -> {
-        if (escaped == 'u' && restOfLine().matches("[0-9A-Fa-f]{4}.*")) {
+        if (escaped == 'u' && CODE_UNIT.matcher(text).region(at, text.length()).lookingAt()) {
           takeOdd(target, (char) Integer.parseInt(text, at, at + 4, 16));
           at += 4;
         } else if (Character.isLetterOrDigit(escaped)) {

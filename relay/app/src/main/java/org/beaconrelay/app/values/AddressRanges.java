@@ -18,7 +18,7 @@ public final class AddressRanges {
   /// Stricter than the JDK, which also accepts `127.1`, `1` and scopes.
   private static final String IPV4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
 
-  private static final String IPV6 = "[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*";
+  private static final String IPV6 = "[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*";
 
   public static final ValueType<AddressRange> TYPE =
       ValueType.of("CIDR", AddressRanges::parse, AddressRanges::format);

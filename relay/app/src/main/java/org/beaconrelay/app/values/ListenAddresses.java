@@ -10,6 +10,7 @@ import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.HostLimits;
+import org.beaconrelay.server.linux.DescriptorSocket;
 
 /// Addresses to listen on, as people write them: `127.0.0.1:443` or `[::1]:443`.
 public final class ListenAddresses {
@@ -18,10 +19,30 @@ public final class ListenAddresses {
   public static final ValueType<InetSocketAddress> TYPE =
       ValueType.of("HOST:PORT", ListenAddresses::parse, Addresses::format);
 
-  /// `localhost` stands for both loopback addresses, because clients try either first.
-  public static final ValueType<List<InetSocketAddress>> LIST = TYPE.list(ListenAddresses::all);
+  /// `localhost` stands for both loopback addresses, because clients try either first. A relay can
+  /// have one more socket, for its replicas.
+  public static final ValueType<List<InetSocketAddress>> LIST =
+      atMost(DescriptorSocket.MAX_DESCRIPTORS - 1, TYPE.list(ListenAddresses::all));
 
   private ListenAddresses() {}
+
+  /// A restart passes all listening sockets to the next process in one message.
+  static <T> ValueType<List<T>> atMost(int maxSockets, ValueType<List<T>> type) {
+    return new ValueType<>(
+        type.label(),
+        type.isList(),
+        type.isSecret(),
+        text -> {
+          List<T> sockets = type.parser().parse(text);
+          if (sockets.size() > maxSockets) {
+            throw new BadValueException(
+                "needs %d sockets, but a process can have %d: spread them over several"
+                    .formatted(sockets.size(), maxSockets));
+          }
+          return sockets;
+        },
+        type.formatter());
+  }
 
   static List<InetSocketAddress> all(String text) throws BadValueException {
     return all(text, HostLimits::hasIpv6);

@@ -9,6 +9,7 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
+import org.beaconrelay.server.linux.DescriptorSocket;
 
 /// Services as people write them: `127.0.0.1:8200`, `vault=127.0.0.1:8200` or `db=unix:/run/db`.
 /// For listeners, the name is at the end: `127.0.0.1:8200=vault`.
@@ -23,11 +24,13 @@ public final class ServiceAddresses {
 
   /// See [ListenAddresses#LIST].
   public static final ValueType<List<Listener>> LISTENERS =
-      ValueType.of(
-              "ADDRESS[=NAME]",
-              text -> listeners(text).getFirst(),
-              (Listener listener) -> format(listener))
-          .list(ServiceAddresses::listeners);
+      ListenAddresses.atMost(
+          DescriptorSocket.MAX_DESCRIPTORS,
+          ValueType.of(
+                  "ADDRESS[=NAME]",
+                  text -> listeners(text).getFirst(),
+                  (Listener listener) -> format(listener))
+              .list(ServiceAddresses::listeners));
 
   private ServiceAddresses() {}
 

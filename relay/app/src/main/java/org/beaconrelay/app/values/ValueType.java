@@ -4,6 +4,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -119,18 +121,17 @@ public record ValueType<T>(
         true,
         isSecret,
         text -> {
-          List<T> values = new ArrayList<>();
+          Collection<T> values = mayRepeat ? new ArrayList<>() : new LinkedHashSet<>();
           for (String part : text.split(",", -1)) {
             String typed = TypedText.clean(part);
             if (typed.isEmpty()) {
               throw new BadValueException("has nothing in front of or behind a comma: remove it");
             }
             for (T value : parts.parse(typed)) {
-              if (!mayRepeat && values.contains(value)) {
+              if (!values.add(value)) {
                 String shown = isSecret ? formatter.apply(value) : typed;
                 throw new BadValueException(shown + " is there twice: remove one");
               }
-              values.add(value);
             }
           }
           if (values.isEmpty()) {

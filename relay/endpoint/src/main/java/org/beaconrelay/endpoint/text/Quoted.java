@@ -20,7 +20,8 @@ public final class Quoted {
 
   /// A value that may be the URL of a proxy, without the user and password in front of the `@`.
   public static String withoutPassword(String text) {
-    return of(text.replaceFirst("(?s).+@", "***@"));
+    int at = text.lastIndexOf('@');
+    return of(at > 0 ? "***" + text.substring(at) : text);
   }
 
   /// A message that contains untrusted text, shortened.
