@@ -3,6 +3,7 @@ package org.beaconrelay.identity;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -38,6 +39,9 @@ public final class OfferedServices {
   private long round;
   private long askRound = 1;
   private long dropRound = -1;
+
+  /// The last list in which no broker waited for its services.
+  private List<InvitedBroker> allServed = List.of();
 
   /// @param services those of this bridge
   public OfferedServices(BridgeIdentity identity, Collection<NamedService> services) {
@@ -130,12 +134,17 @@ public final class OfferedServices {
   }
 
   private void giveToThoseThatWait(Collection<InvitedBroker> brokers) throws IOException {
+    if (brokers.equals(allServed)) { // the same list while nothing changes, so this costs nothing
+      return;
+    }
     Set<String> names =
         brokers.stream()
             .filter(broker -> broker.awaitsServices() && broker.denied() == null)
             .map(InvitedBroker::name)
             .collect(Collectors.toSet());
-    if (!names.isEmpty()) {
+    if (names.isEmpty()) {
+      allServed = List.copyOf(brokers);
+    } else {
       SortedSet<String> offered = of(identity);
       offered.addAll(own);
       // The earliest time, so that this never replaces a list that an operator has chosen.

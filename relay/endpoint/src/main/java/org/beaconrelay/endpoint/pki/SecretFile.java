@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,20 +90,30 @@ public final class SecretFile {
     return OwnerRights.use(
         directory,
         held -> {
-          Map<String, Object> stamps = new HashMap<>();
           try (DirectoryStream<Path> files = Files.newDirectoryStream(held)) {
-            for (Path file : files) {
-              try {
-                stamps.put(file.getFileName().toString(), stamp(file));
-              } catch (FileSystemException _) {
-                // It is gone, or cannot be read either.
-              }
-            }
+            return stampsOf(files);
           } catch (DirectoryIteratorException e) {
             throw e.getCause();
           }
-          return stamps;
         });
+  }
+
+  /// Like [#stampsIn(Path)], for some of the files.
+  public static Map<String, Object> stampsIn(Path directory, Collection<String> names)
+      throws IOException {
+    return OwnerRights.use(directory, held -> stampsOf(names.stream().map(held::resolve).toList()));
+  }
+
+  private static Map<String, Object> stampsOf(Iterable<Path> files) throws IOException {
+    Map<String, Object> stamps = new HashMap<>();
+    for (Path file : files) {
+      try {
+        stamps.put(file.getFileName().toString(), stamp(file));
+      } catch (FileSystemException _) {
+        // It is gone, or cannot be read either.
+      }
+    }
+    return stamps;
   }
 
   /// The value of [#stampsIn] for one file.

@@ -262,7 +262,7 @@ public final class BridgeFolder extends BridgeIdentity {
           "this identity was imported into a store, and revocations there do not arrive here."
               + " Restart this bridge with --identity-store");
     }
-    FolderIndex.Listing listing = index.scan();
+    FolderIndex.Listing listing = index.refresh();
     onRead(begunNs);
     for (String id : listing.undone()) {
       change(id, broker -> broker);

@@ -2,10 +2,13 @@ package org.beaconrelay.identity.directory;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -37,6 +40,33 @@ final class FolderIndex {
     }
   }
 
+  /// Tells one regular caller whether files were created, replaced or deleted.
+  private final class DirectoryWatch {
+    private @Nullable Object lastStamp;
+
+    /// A further change in the same tick of the clock would have left the stamp as it is.
+    private boolean wasChanged;
+
+    /// @return whether it has scanned
+    boolean scanIfChanged() throws IOException {
+      Object stamp = SecretFile.stampOf(directory);
+      boolean isChanged = !stamp.equals(lastStamp);
+      boolean isDue = isChanged || wasChanged || hasNewlyAllowed;
+      if (isDue) {
+        Listing _ = scan();
+      }
+      lastStamp = stamp;
+      wasChanged = isChanged;
+      return isDue;
+    }
+  }
+
+  /// The files of absent brokers that one [#refresh] looks at.
+  static final int SAMPLE_SIZE = 64;
+
+  /// Two minutes. A bridge asks about each connected broker once a minute.
+  static final int REFRESHES_IN_USE = 30;
+
   private final Path directory;
   private final Reader reader;
   private final Revocations revocations;
@@ -47,14 +77,21 @@ final class FolderIndex {
   /// Replaced as a whole, so that [#find] does not wait for a scan.
   private volatile Map<String, Saved> files = Map.of();
 
+  /// The brokers that [#find] has found lately, each with the value of [#refreshes] then.
+  private final Map<String, Long> inUse = new ConcurrentHashMap<>();
+
+  private final DirectoryWatch forWithdrawals = new DirectoryWatch();
+  private final DirectoryWatch forRefresh = new DirectoryWatch();
+
+  /// The ids of [#files], in the order in which they get into the sample.
+  private final Queue<String> turns = new ArrayDeque<>();
+
+  /// The ids of the records that the last scan could not read.
+  private final Set<String> unread = new HashSet<>();
+
   private Listing listing = new Listing(List.of(), List.of());
   private long withdrawals;
-  private @Nullable Object directoryStamp;
-
-  /// Whether the last call of [#withdrawals] found the directory changed. A further change in the
-  /// same tick of the clock would have left its stamp as it is.
-  private boolean wasChanged;
-
+  private volatile long refreshes;
   private volatile boolean hasNewlyAllowed;
 
   FolderIndex(Path directory, Reader reader, Revocations revocations) {
@@ -71,6 +108,7 @@ final class FolderIndex {
     if (saved == null) {
       return null;
     }
+    inUse.put(id, refreshes);
     InvitedBroker broker = revocations.applyTo(saved);
     // The broker may be admitted by this record, and its file can be gone before the next scan.
     if (broker.denied() == null && allowed.add(new Access(broker))) {
@@ -89,19 +127,38 @@ final class FolderIndex {
 
   /// See `BridgeIdentity.withdrawals`. While nothing changes, it looks only at the directory.
   synchronized long withdrawals() throws IOException {
-    Object stamp = SecretFile.stampOf(directory);
-    boolean isChanged = !stamp.equals(directoryStamp);
-    if (isChanged || wasChanged || hasNewlyAllowed) {
-      Listing _ = scan();
-    }
-    directoryStamp = stamp;
-    wasChanged = isChanged;
+    boolean _ = forWithdrawals.scanIfChanged();
     return withdrawals;
   }
 
-  /// Looks at each file, and so also finds those that were overwritten in place.
-  synchronized Listing scan() throws IOException {
+  /// Also finds files that were overwritten in place, which leaves their directory as it is. It
+  /// looks at those of connected brokers, and at a sample of the others. A restore writes them all.
+  synchronized Listing refresh() throws IOException {
+    long count = refreshes + 1;
+    refreshes = count;
+    inUse.values().removeIf(then -> count - then > REFRESHES_IN_USE);
+    return forRefresh.scanIfChanged() || isSampleUnchanged() ? listing : scan();
+  }
+
+  private boolean isSampleUnchanged() throws IOException {
+    Set<String> ids = new HashSet<>(inUse.keySet());
+    for (int i = 0; i < Math.min(SAMPLE_SIZE, turns.size()); i++) {
+      ids.add(turns.element());
+      turns.add(turns.remove());
+    }
+    Map<String, Object> stamps = SecretFile.stampsIn(directory, ids);
+    for (String id : ids) {
+      Saved known = files.get(id);
+      if (known != null && !known.stamp().equals(stamps.get(id))) {
+        return false;
+      }
+    }
+    return List.copyOf(unread).stream().allMatch(id -> read(id, "") == null);
+  }
+
+  private Listing scan() throws IOException {
     Map<String, Object> stamps = SecretFile.stampsIn(directory);
+    unread.clear();
     Map<String, Saved> next = new HashMap<>();
     stamps.forEach(
         (id, stamp) -> {
@@ -114,6 +171,8 @@ final class FolderIndex {
     if (!next.equals(files) || hasNewlyAllowed) {
       hasNewlyAllowed = false;
       files = next;
+      turns.clear();
+      turns.addAll(next.keySet());
       list();
     }
     return listing;
@@ -124,6 +183,7 @@ final class FolderIndex {
       InvitedBroker broker = reader.read(id);
       return broker == null ? null : new Saved(stamp, broker);
     } catch (IOException _) {
+      unread.add(id);
       return null; // this concerns one broker, and its own check reports the reason
     }
   }

@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.pki.SecretFile;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.InvitedBroker;
@@ -18,23 +21,100 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a bridge finds of a broker between two scans of the directory.
 final class FolderIndexTest {
+  private static final int MANY = 10 * FolderIndex.SAMPLE_SIZE;
+
   private final InvitedBroker broker = Records.of("shop", Instant.parse("2026-01-01T00:00:00Z"));
   @TempDir private Path directory;
   private Path file;
   private FolderIndex index;
   private int reads;
+  private boolean isUnreadable;
 
   @BeforeEach
   void scan() throws IOException {
     file = directory.resolve(broker.id());
     SecretFile.write(file, broker.toText());
     index = new FolderIndex(directory, this::read, new Revocations());
-    assertThat(index.scan().brokers()).containsExactly(broker);
+    assertThat(index.refresh().brokers()).containsExactly(broker);
   }
 
   private @Nullable InvitedBroker read(String id) throws IOException {
     reads++;
-    return Files.exists(file) ? InvitedBroker.parse(id, Files.readString(file)) : null;
+    if (isUnreadable) {
+      throw new IOException("too many open files");
+    }
+    Path own = directory.resolve(id);
+    return Files.exists(own) ? InvitedBroker.parse(id, Files.readString(own)) : null;
+  }
+
+  /// @return their ids, after the refreshes that follow a change of the directory
+  private List<String> addMany() throws IOException {
+    List<String> ids = IntStream.range(0, MANY).mapToObj("%032x"::formatted).toList();
+    for (String id : ids) {
+      Files.writeString(directory.resolve(id), broker.toText());
+    }
+    SecretFile.write(file, broker.toText());
+    index.refresh();
+    index.refresh();
+    return ids;
+  }
+
+  private void revokeInPlace(String id) throws IOException {
+    Files.writeString(directory.resolve(id), broker.withDenied(DenyReason.REVOKED).toText());
+  }
+
+  private long refreshAndCountRevoked() throws IOException {
+    return index.refresh().brokers().stream().filter(each -> each.denied() != null).count();
+  }
+
+  @Test
+  void findsTheFileOfAConnectedBrokerOverwrittenAtTheNextRefresh() throws IOException {
+    List<String> connected = addMany().subList(0, 20);
+    for (String id : connected) {
+      index.find(id);
+    }
+    for (int i = 0; i < connected.size(); i++) {
+      revokeInPlace(connected.get(i));
+      assertThat(refreshAndCountRevoked()).isEqualTo(i + 1);
+    }
+  }
+
+  /// Also those of brokers that were connected long ago.
+  @Test
+  void looksAtTheFilesOfAbsentBrokersInTurn() throws IOException {
+    List<String> ids = addMany();
+    for (String id : ids) {
+      index.find(id);
+    }
+    for (int i = 0; i <= FolderIndex.REFRESHES_IN_USE; i++) {
+      index.refresh();
+    }
+    List<Integer> refreshesNeeded = new ArrayList<>();
+    for (String id : ids.subList(0, 20)) {
+      revokeInPlace(id);
+      int refreshes = 1;
+      while (refreshAndCountRevoked() == refreshesNeeded.size()) {
+        assertThat(refreshes++).isLessThanOrEqualTo(MANY / FolderIndex.SAMPLE_SIZE);
+      }
+      refreshesNeeded.add(refreshes);
+    }
+    assertThat(refreshesNeeded).anyMatch(refreshes -> refreshes > 1);
+  }
+
+  @Test
+  void findsARestoreInPlaceAtTheNextRefresh() throws IOException {
+    for (String id : addMany()) {
+      revokeInPlace(id);
+    }
+    assertThat(refreshAndCountRevoked()).isEqualTo(MANY);
+  }
+
+  @Test
+  void readsAgainWhatItCouldNotRead() throws IOException {
+    isUnreadable = true;
+    addMany();
+    isUnreadable = false;
+    assertThat(index.refresh().brokers()).hasSize(MANY + 1);
   }
 
   @Test
