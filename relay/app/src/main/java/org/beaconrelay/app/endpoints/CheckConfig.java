@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
@@ -29,7 +30,6 @@ import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
 import org.beaconrelay.endpoint.net.Waits;
-import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.FileRights;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.identity.directory.BridgeFolder;
@@ -105,8 +105,7 @@ final class CheckConfig {
     if (!values.isGiven(CheckOptions.TLS_NAMES)) {
       values.refuse(CheckOptions.TLS_CA, "has no effect without --tls-name");
     }
-    return new ServiceNames(
-        hosts, values.read(CheckOptions.TLS_CA, CertificateFile::readAuthorities));
+    return new ServiceNames(hosts, CertificateFiles.authorities(values, CheckOptions.TLS_CA));
   }
 
   private static @Nullable Subject broker(OptionValues values, ServiceNames names) {

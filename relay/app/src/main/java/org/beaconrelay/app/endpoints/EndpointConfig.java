@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.beaconrelay.endpoint.net.HostPort;
-import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Role;
@@ -107,7 +107,7 @@ record EndpointConfig(
     boolean tls = values.get(EndpointOptions.RELAY_TLS);
     List<String> pins = values.find(EndpointOptions.RELAY_PIN);
     List<X509Certificate> authorities =
-        values.read(EndpointOptions.RELAY_CA, CertificateFile::readAuthorities);
+        CertificateFiles.authorities(values, EndpointOptions.RELAY_CA);
     if (!values.isGiven(EndpointOptions.RELAY_CA)) {
       boolean usesJava = tls && !values.isGiven(EndpointOptions.RELAY_PIN);
       values.show(EndpointOptions.RELAY_CA, usesJava ? "java" : "none");

@@ -62,6 +62,14 @@ public record CertificateFiles(Path chain, Path key) {
         : new Content(new CertificateFiles(chainFile, keyFile), certificate);
   }
 
+  /// Reads the CAs in the file of an option.
+  ///
+  /// @return null if there are problems, or it is not given
+  public static @Nullable List<X509Certificate> authorities(
+      OptionValues values, Option<Path> option) {
+    return values.read(option, file -> CertificateFile.readAuthorities(file, values::warn));
+  }
+
   /// Reads them again.
   ///
   /// @throws BadValueException naming the file that is at fault

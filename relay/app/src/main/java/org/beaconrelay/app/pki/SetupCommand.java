@@ -118,7 +118,7 @@ public final class SetupCommand implements Subcommand {
             : values.read(
                 StoreOptions.CA,
                 file ->
-                    CertificateFile.readAuthorities(file).stream()
+                    CertificateFile.readAuthorities(file, values::warn).stream()
                         .map(KeyedCertificate::pemOf)
                         .collect(Collectors.joining()));
     if (StoreFlags.complain(values, terminal)) {

@@ -14,7 +14,6 @@ import org.beaconrelay.app.values.MemberNames;
 import org.beaconrelay.cluster.ClusterSettings;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.beaconrelay.endpoint.net.HostNames;
-import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a relay that has replicas.
@@ -82,8 +81,7 @@ record ClusterConfig(ClusterSettings settings, ClusterIdentity identity) {
     CertificateFiles.Content own =
         CertificateFiles.read(values, ClusterOptions.CERT, ClusterOptions.KEY);
     Path authoritiesFile = values.find(ClusterOptions.CA);
-    List<X509Certificate> authorities =
-        values.read(ClusterOptions.CA, CertificateFile::readAuthorities);
+    List<X509Certificate> authorities = CertificateFiles.authorities(values, ClusterOptions.CA);
     if (own == null || authoritiesFile == null || authorities == null) {
       return null;
     }

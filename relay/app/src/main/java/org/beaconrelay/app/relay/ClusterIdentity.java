@@ -55,7 +55,8 @@ final class ClusterIdentity implements Supplier<ClusterTls> {
                 use(
                     files.read(),
                     CertificateFiles.adviceOn(
-                        authoritiesFile, () -> CertificateFile.readAuthorities(authoritiesFile))),
+                        authoritiesFile,
+                        () -> CertificateFile.readAuthorities(authoritiesFile, terminal::warn))),
         problem -> terminal.warn("cluster: the old certificates stay in use: " + problem));
   }
 

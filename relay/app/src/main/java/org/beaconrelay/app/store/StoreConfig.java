@@ -137,9 +137,10 @@ public final class StoreConfig {
       return values.read(
           StoreOptions.CA,
           file -> {
-            List<X509Certificate> first = CertificateFile.readAuthorities(file);
+            List<X509Certificate> first = CertificateFile.readAuthorities(file, values::warn);
             boolean isPipe = Credential.isPipe(file);
-            return () -> isPipe ? first : CertificateFile.readAuthorities(file);
+            // The file is read again and again, so only the first read warns.
+            return () -> isPipe ? first : CertificateFile.readAuthorities(file, _ -> {});
           });
     }
     try {

@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.pki;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -8,7 +9,10 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.jspecify.annotations.Nullable;
 
 /// Reads files with certificates: one, a chain, or several CAs. They are PEM with any text between
 /// the certificates, and only a chain cannot be DER. Private keys in them are ignored.
@@ -50,13 +54,50 @@ public final class CertificateFile {
 
   /// Reads the certificates of CAs, in any order.
   ///
+  /// Java refuses some certificates that OpenSSL takes, such as those with an explicit curve. One
+  /// of them must not cost a bundle all the others.
+  ///
+  /// @param warnings gets a line for each certificate that is skipped
   /// @return at least one
-  /// @throws PkiException if the file cannot be read, or has none
-  public static List<X509Certificate> readAuthorities(Path file) throws PkiException {
+  /// @throws PkiException if the file cannot be read, is damaged, or has none
+  public static List<X509Certificate> readAuthorities(Path file, Consumer<String> warnings)
+      throws PkiException {
     byte[] content = FileBytes.read(file, MAX_AUTHORITIES_BYTES);
     FileBytes.check(content, MAX_AUTHORITIES_BYTES, "a file of certificates");
     List<PemObject> blocks = PemFile.blocks(content);
-    return blocks.isEmpty() ? List.of(parseDer(content)) : parseAll(certificatesOf(blocks));
+    if (blocks.isEmpty()) {
+      return List.of(parseDer(content));
+    }
+    List<X509Certificate> usable = new ArrayList<>();
+    List<String> skipped = new ArrayList<>();
+    for (PemObject block : certificatesOf(blocks)) {
+      try {
+        usable.add(parseDer(block.getContent()));
+      } catch (PkiException e) {
+        int number = usable.size() + skipped.size() + 1;
+        String subject = subjectOf(block.getContent());
+        if (subject == null) {
+          throw new PkiException("is damaged: number %d %s".formatted(number, e.problem()));
+        }
+        String reason = e.problem().substring(e.problem().lastIndexOf(':') + 1).strip();
+        skipped.add(
+            "Java cannot read number %d, \"%.200s\": %s".formatted(number, subject, reason));
+      }
+    }
+    if (usable.isEmpty()) {
+      throw new PkiException("has no usable CA: " + skipped.getFirst());
+    }
+    skipped.forEach(why -> warnings.accept("%s: a CA is skipped: %s".formatted(file, why)));
+    return List.copyOf(usable);
+  }
+
+  /// @return null if the bytes do not even have the structure of a certificate
+  private static @Nullable String subjectOf(byte[] der) {
+    try {
+      return new X509CertificateHolder(der).getSubject().toString();
+    } catch (IOException | IllegalArgumentException | IllegalStateException _) {
+      return null;
+    }
   }
 
   /// @return at least one

@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.testing.Needs;
@@ -26,7 +29,7 @@ final class FormatsTest {
       List.of(
           CertificateFile::readChain,
           CertificateFile::read,
-          CertificateFile::readAuthorities,
+          FormatsTest::readAuthorities,
           PrivateKeyFile::read);
 
   @TempDir private Path folder;
@@ -41,11 +44,15 @@ final class FormatsTest {
     bridge = authority.issueBridge(Duration.ofDays(1));
   }
 
+  private static List<X509Certificate> readAuthorities(Path file) throws PkiException {
+    return CertificateFile.readAuthorities(file, warning -> fail(warning));
+  }
+
   private void assertReadable(UnaryOperator<String> change, Charset charset) throws Exception {
     byte[] chain = change.apply(bridge.certificatePem() + ca.certificatePem()).getBytes(charset);
     assertThat(CertificateFile.parseChain(chain))
         .containsExactly(bridge.certificate(), ca.certificate());
-    assertThat(CertificateFile.readAuthorities(Files.write(folder.resolve("ca.pem"), chain)))
+    assertThat(readAuthorities(Files.write(folder.resolve("ca.pem"), chain)))
         .containsExactly(bridge.certificate(), ca.certificate());
     assertThat(CertificateFile.parse(change.apply(ca.certificatePem()).getBytes(charset)))
         .isEqualTo(ca.certificate());
@@ -79,7 +86,7 @@ final class FormatsTest {
   void refusesABundleWithADamagedFirstLine(String line) throws Exception {
     String damaged = ca.certificatePem().replace("-----BEGIN CERTIFICATE-----", line);
     Path file = Files.writeString(folder.resolve("ca.pem"), bridge.certificatePem() + damaged);
-    assertThatThrownBy(() -> CertificateFile.readAuthorities(file))
+    assertThatThrownBy(() -> readAuthorities(file))
         .hasMessage("is truncated or damaged PEM: a block has no BEGIN line");
   }
 
@@ -121,10 +128,38 @@ final class FormatsTest {
       assertThatThrownBy(() -> reader.read(folder.resolve("x.p12")))
           .hasMessageStartingWith("is PKCS#12 (.p12, .pfx), not PEM. Convert it: openssl pkcs12 ");
     }
-    assertThatThrownBy(() -> CertificateFile.readAuthorities(folder.resolve("trusted.pem")))
+    assertThatThrownBy(() -> readAuthorities(folder.resolve("trusted.pem")))
         .hasMessageContaining("openssl x509 -in OLD -out NEW");
     assertThatThrownBy(() -> CertificateFile.readChain(folder.resolve("x.p7b")))
         .hasMessageContaining("openssl pkcs7 -print_certs");
+  }
+
+  @Test
+  @Needs("openssl")
+  void skipsAndNamesACaThatJavaCannotRead() throws Exception {
+    Openssl openssl = new Openssl(folder);
+    openssl.line("ecparam -name prime256v1 -param_enc explicit -genkey -noout -out cards.key");
+    openssl.line("req -x509 -new -key cards.key -subj /CN=Cards -out cards.pem");
+    Path cards = folder.resolve("cards.pem");
+    Path bundle =
+        Files.writeString(folder.resolve("bundle"), ca.certificatePem() + Files.readString(cards));
+    List<String> warnings = new ArrayList<>();
+    assertThat(CertificateFile.readAuthorities(bundle, warnings::add))
+        .containsExactly(ca.certificate());
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .startsWith(bundle + ": a CA is skipped: Java cannot read number 2, \"CN=Cards\": ");
+    assertThatThrownBy(() -> readAuthorities(cards))
+        .hasMessageStartingWith("has no usable CA: Java cannot read number 1, \"CN=Cards\": ");
+  }
+
+  @Test
+  void refusesABundleInWhichACertificateHasLostALine() throws Exception {
+    String damaged = ca.certificatePem().replaceFirst("(?m)^.{64}\n(?=.{0,64}\n-----END)", "");
+    Path file = Files.writeString(folder.resolve("ca.pem"), bridge.certificatePem() + damaged);
+    assertThatThrownBy(() -> readAuthorities(file))
+        .hasMessageStartingWith("is damaged: number 2 is not a certificate");
   }
 
   private interface ThrowingReader {
