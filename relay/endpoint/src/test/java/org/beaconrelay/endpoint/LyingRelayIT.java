@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A relay that tries to intercept a connection fails in both handshakes (relay/CLAIMS.md, rule
-/// 9).
+/// A relay that tries to intercept a connection fails in both handshakes (relay/CLAIMS.md, rule 9).
 @ExtendWith(LeakCheck.class)
 @Tag("slow")
 final class LyingRelayIT {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The relay reads only the bytes that endpoints send to the relay itself (relay/CLAIMS.md,
-/// rule 7). As a control, the same count must see a relay that copies read everything.
+/// The relay reads only the bytes that endpoints send to the relay itself (relay/CLAIMS.md, rule
+/// 7). As a control, the same count must see a relay that copies read everything.
 ///
 /// It runs only with epoll: with io_uring, the kernel could read without a system call.
 final class ReadClaim extends Claim {
