@@ -57,13 +57,16 @@ final class TaskLimitIT {
 
   @Test
   void aBridgeHasFewerLoops() throws Exception {
-    List<String> arguments = new ArrayList<>(List.of("bridge", "--admin=off"));
-    arguments.addAll(List.of("--relay=127.0.0.1:1", "--service=127.0.0.1:1"));
-    arguments.addAll(EndpointFiles.make(folder).options("bridge"));
-    try (BeaconProcess bridge = BeaconProcess.start(limitedTo(100), folder, arguments)) {
-      bridge.awaitReady();
-      bridge.awaitErr(WARNING.formatted(64, 296));
-      assertThat(epollInstances(bridge)).isBetween(15L, 30L);
+    try (RelayJar relay = RelayJar.ready(folder)) {
+      List<String> arguments = new ArrayList<>(List.of("bridge", "--admin=off", "--relay-tls=off"));
+      arguments.add("--relay=127.0.0.1:" + relay.address().getPort());
+      arguments.addAll(List.of("--service=unix:" + folder.resolve("none"), "--proxy=off"));
+      arguments.addAll(EndpointFiles.make(folder).options("bridge"));
+      try (BeaconProcess bridge = BeaconProcess.start(limitedTo(100), folder, arguments)) {
+        bridge.awaitErr("connected to relay");
+        bridge.awaitErr(WARNING.formatted(64, 296));
+        assertThat(epollInstances(bridge)).isBetween(15L, 30L);
+      }
     }
   }
 
