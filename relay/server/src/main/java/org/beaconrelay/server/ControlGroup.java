@@ -11,17 +11,16 @@ final class ControlGroup {
   private ControlGroup() {}
 
   /// @param root has `proc` and `sys`
-  static long maxMemoryBytes(Path root) throws IOException {
+  static long maxMemoryBytes(Path root) {
     return limit(root, "memory", "memory.max", "memory.limit_in_bytes");
   }
 
   /// @param root has `proc` and `sys`
-  static long maxTasks(Path root) throws IOException {
+  static long maxTasks(Path root) {
     return limit(root, "pids", "pids.max", "pids.max");
   }
 
-  private static long limit(Path root, String controller, String file, String fileOfVersion1)
-      throws IOException {
+  private static long limit(Path root, String controller, String file, String fileOfVersion1) {
     long limit = Long.MAX_VALUE;
     // A line is `0::GROUP` in version 2, and `NUMBER:CONTROLLERS:GROUP` in version 1 (cgroups(7)).
     for (String line : linesIfReadable(root.resolve("proc/self/cgroup"))) {
@@ -38,7 +37,7 @@ final class ControlGroup {
 
   /// A container can see the name of its group at the host, but only its own files, at the top of
   /// the hierarchy. So folders can be missing.
-  private static long lowest(Path hierarchy, String group, String file) throws IOException {
+  private static long lowest(Path hierarchy, String group, String file) {
     long limit = Long.MAX_VALUE;
     for (Path folder = hierarchy.resolve(group.substring(1)).normalize();
         folder != null && folder.startsWith(hierarchy);
@@ -50,7 +49,11 @@ final class ControlGroup {
     return limit;
   }
 
-  private static List<String> linesIfReadable(Path file) throws IOException {
-    return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
+  private static List<String> linesIfReadable(Path file) {
+    try {
+      return Files.readAllLines(file);
+    } catch (IOException _) {
+      return List.of(); // there is no such file, or a security module hides it
+    }
   }
 }

@@ -44,15 +44,11 @@ public record HostLimits(
   ///
   /// @throws UncheckedIOException if /proc cannot be read, which the relay requires
   public static HostLimits read() {
-    try {
-      return read(Path.of("/"));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the limits of this host", e);
-    }
+    return read(Path.of("/"));
   }
 
   /// @param root has `proc` and `sys`
-  static HostLimits read(Path root) throws IOException {
+  static HostLimits read(Path root) {
     Path proc = root.resolve("proc");
     Path settings = proc.resolve("sys/fs");
     long hostBytes = 1024 * Long.parseLong(field(lines(proc.resolve("meminfo")), "MemTotal:", 1));
@@ -92,14 +88,10 @@ public record HostLimits(
   ///
   /// @throws UncheckedIOException if /proc cannot be read
   public static int readMaxTasks() {
-    try {
-      return readMaxTasks(Path.of("/"));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the limits of this host", e);
-    }
+    return readMaxTasks(Path.of("/"));
   }
 
-  static int readMaxTasks(Path root) throws IOException {
+  static int readMaxTasks(Path root) {
     int ofUser = clampToInt(field(lines(root.resolve("proc/self/limits")), "Max processes", 2));
     return (int) Math.min(ofUser, ControlGroup.maxTasks(root));
   }

@@ -82,6 +82,7 @@ final class HostLimitsTest {
     assertThat(HostLimits.readMaxTasks(root)).isEqualTo(500);
     write("proc/self/cgroup", "0::/pod/relay");
     write("sys/fs/cgroup/pod/relay/pids.max", "max");
+    Files.createDirectory(root.resolve("sys/fs/cgroup/pids.max")); // cannot be read
     write("sys/fs/cgroup/pod/pids.max", "200");
     assertThat(HostLimits.readMaxTasks(root)).isEqualTo(200);
     write("proc/self/cgroup", "5:pids:/docker/a");

@@ -2,12 +2,15 @@ package org.beaconrelay.app.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.RelayJar;
@@ -21,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TaskLimitIT {
   private static final String WARNING =
       "the limit of 100 tasks (pids.max, TasksMax or ulimit -u) is too low for %d event loops, so"
-          + " the default is 15. Raise it to %d";
+          + " the default is 5. Raise it to %d";
 
   @TempDir private Path folder;
 
@@ -33,22 +36,41 @@ final class TaskLimitIT {
   @Test
   void aRelayHasFewerLoops() throws Exception {
     try (RelayJar relay = RelayJar.readyBy(limitedTo(100), folder)) {
-      relay.awaitErr(WARNING.formatted(64, 296));
+      relay.awaitErr(WARNING.formatted(64, 336));
       relay.terminate();
-      assertThat(relay.awaitEnd().out()).contains(" event-loops=15(derived) ");
+      assertThat(relay.awaitEnd().out()).contains(" event-loops=5(derived) ");
+    }
+  }
+
+  /// The other half is for its successor.
+  @Test
+  void aBusyRelayStaysWithinHalfOfTheLimit() throws Exception {
+    List<String> options = List.of("--listen=127.0.0.1:0");
+    try (RelayJar relay = RelayJar.start(limitedTo(100), folder, options)) {
+      relay.awaitReady();
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+      for (int i = 0; i < 30; i++) {
+        try (SSLSocket link = (SSLSocket) tls.getSocketFactory().createSocket()) {
+          link.connect(relay.address());
+          link.startHandshake();
+        }
+      }
+      Path threads = Path.of("/proc/" + relay.figures().pid() + "/task");
+      assertThat(threads.toFile().list()).hasSizeLessThanOrEqualTo(50);
     }
   }
 
   @Test
   void aRelayWarnsOfTooManyConfiguredLoops() throws Exception {
-    try (RelayJar relay = RelayJar.readyBy(limitedTo(100), folder, "--event-loops=16")) {
-      relay.awaitErr(WARNING.formatted(16, 104));
+    try (RelayJar relay = RelayJar.readyBy(limitedTo(100), folder, "--event-loops=6")) {
+      relay.awaitErr(WARNING.formatted(6, 104));
     }
   }
 
   @Test
   void aRelayWithEnoughTasksUsesAllCores() throws Exception {
-    try (RelayJar relay = RelayJar.readyBy(limitedTo(296), folder)) {
+    try (RelayJar relay = RelayJar.readyBy(limitedTo(336), folder)) {
       relay.terminate();
       assertThat(relay.awaitEnd().out()).contains(" event-loops=64(derived) ");
       assertThat(relay.err()).doesNotContain("tasks");
@@ -64,8 +86,8 @@ final class TaskLimitIT {
       arguments.addAll(EndpointFiles.make(folder).options("bridge"));
       try (BeaconProcess bridge = BeaconProcess.start(limitedTo(100), folder, arguments)) {
         bridge.awaitErr("connected to relay");
-        bridge.awaitErr(WARNING.formatted(64, 296));
-        assertThat(epollInstances(bridge)).isBetween(15L, 30L);
+        bridge.awaitErr(WARNING.formatted(64, 336));
+        assertThat(epollInstances(bridge)).isBetween(5L, 20L);
       }
     }
   }
