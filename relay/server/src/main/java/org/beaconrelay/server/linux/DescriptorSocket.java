@@ -22,7 +22,9 @@ public final class DescriptorSocket implements AutoCloseable {
   /// SCM_MAX_FD of the kernel.
   public static final int MAX_DESCRIPTORS = 253;
 
-  private static final int MAX_TEXT_BYTES = 1 << 16;
+  /// Enough for the longest paths and names of so many sockets, and less than a send buffer.
+  private static final int MAX_TEXT_BYTES = 1 << 17;
+
   private static final short AF_UNIX = 1;
   private static final int SOCK_SEQPACKET = 5;
   private static final int SOCK_CLOEXEC = 0x80000;
@@ -30,6 +32,7 @@ public final class DescriptorSocket implements AutoCloseable {
   private static final int SO_PEERCRED = 17;
   private static final int SCM_RIGHTS = 1;
   private static final int MSG_CTRUNC = 8;
+  private static final int MSG_TRUNC = 0x20;
   private static final int MSG_NOSIGNAL = 0x4000;
   private static final int MSG_CMSG_CLOEXEC = 0x40000000;
   private static final short POLLIN = 1;
@@ -145,7 +148,7 @@ public final class DescriptorSocket implements AutoCloseable {
 
   /// Waits for one message. An empty text without descriptors means that the other end has closed.
   ///
-  /// @throws ErrnoException also if nothing comes in time, or if descriptors were lost
+  /// @throws ErrnoException also if nothing comes in time, or if text or descriptors were lost
   public Message receive(Duration atMost) throws ErrnoException {
     if (!hasInput(atMost)) {
       throw new ErrnoException(Errno.ETIMEDOUT);
@@ -162,9 +165,10 @@ public final class DescriptorSocket implements AutoCloseable {
           descriptors.add(control.get(JAVA_INT, at));
         }
       }
-      if ((message.get(JAVA_INT, FLAGS) & MSG_CTRUNC) != 0) {
+      int flags = message.get(JAVA_INT, FLAGS);
+      if ((flags & (MSG_TRUNC | MSG_CTRUNC)) != 0) { // the kernel drops what has no room
         descriptors.forEach(this::discard);
-        throw new ErrnoException(Errno.EMFILE); // the kernel drops those that have no room
+        throw new ErrnoException((flags & MSG_TRUNC) != 0 ? Errno.EMSGSIZE : Errno.EMFILE);
       }
       byte[] text = data.asSlice(0, length).toArray(JAVA_BYTE);
       return new Message(new String(text, UTF_8), descriptors);

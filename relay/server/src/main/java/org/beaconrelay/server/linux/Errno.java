@@ -12,6 +12,7 @@ public final class Errno {
   public static final int EPIPE = 32;
   public static final int ENAMETOOLONG = 36;
   public static final int EPROTO = 71;
+  public static final int EMSGSIZE = 90;
   public static final int EADDRINUSE = 98;
   public static final int EADDRNOTAVAIL = 99;
   public static final int ENOBUFS = 105;
@@ -30,6 +31,7 @@ public final class Errno {
       case EPERM -> "operation not permitted";
       case EACCES -> "permission denied";
       case ENFILE, EMFILE -> "too many open files";
+      case EMSGSIZE -> "message too long";
       case ENAMETOOLONG -> "file name too long";
       case EADDRINUSE -> "address already in use";
       case ETIMEDOUT -> "no answer in time";

@@ -64,14 +64,23 @@ final class DescriptorSocketTest {
               new TcpSockets()
                   .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OPTIONS);
           List<Integer> most = Collections.nCopies(DescriptorSocket.MAX_DESCRIPTORS, fd);
-          server.send("x".repeat(30_000), most);
+          server.send("x".repeat(100_000), most);
           Message message = client.receive(PATIENCE);
-          assertThat(message.text()).hasSize(30_000);
+          assertThat(message.text()).hasSize(100_000);
           assertThat(message.descriptors()).hasSameSizeAs(most).doesNotHaveDuplicates();
           message.descriptors().forEach(client::discard);
           server.discard(fd);
         });
     assertThat(ProcessFigures.ofThis().openKernelObjects()).isEqualTo(before);
+  }
+
+  @Test
+  void cutsNoTextSilently() throws ErrnoException, IOException {
+    connect(
+        (server, client) -> {
+          server.send("x".repeat(140_000), List.of());
+          assertThatThrownBy(() -> client.receive(PATIENCE)).hasMessageContaining("too long");
+        });
   }
 
   @Test
