@@ -64,6 +64,9 @@ final class FolderIndex {
   /// The files of absent brokers that one [#refresh] looks at.
   static final int SAMPLE_SIZE = 64;
 
+  /// The same for those with a revocation or a change, which an old copy of the file would undo.
+  static final int WITHDRAWN_SAMPLE_SIZE = 500;
+
   /// Two minutes. A bridge asks about each connected broker once a minute.
   static final int REFRESHES_IN_USE = 30;
 
@@ -85,6 +88,8 @@ final class FolderIndex {
 
   /// The ids of [#files], in the order in which they get into the sample.
   private final Queue<String> turns = new ArrayDeque<>();
+
+  private final Queue<String> turnsOfWithdrawn = new ArrayDeque<>();
 
   /// The ids of the records that the last scan could not read.
   private final Set<String> unread = new HashSet<>();
@@ -142,10 +147,8 @@ final class FolderIndex {
 
   private boolean isSampleUnchanged() throws IOException {
     Set<String> ids = new HashSet<>(inUse.keySet());
-    for (int i = 0; i < Math.min(SAMPLE_SIZE, turns.size()); i++) {
-      ids.add(turns.element());
-      turns.add(turns.remove());
-    }
+    takeNext(turns, SAMPLE_SIZE, ids);
+    takeNext(turnsOfWithdrawn, WITHDRAWN_SAMPLE_SIZE, ids);
     Map<String, Object> stamps = SecretFile.stampsIn(directory, ids);
     for (String id : ids) {
       Saved known = files.get(id);
@@ -154,6 +157,13 @@ final class FolderIndex {
       }
     }
     return List.copyOf(unread).stream().allMatch(id -> read(id, "") == null);
+  }
+
+  private static void takeNext(Queue<String> queue, int count, Set<String> sample) {
+    for (int i = 0; i < Math.min(count, queue.size()); i++) {
+      sample.add(queue.element());
+      queue.add(queue.remove());
+    }
   }
 
   private Listing scan() throws IOException {
@@ -171,8 +181,6 @@ final class FolderIndex {
     if (!next.equals(files) || hasNewlyAllowed) {
       hasNewlyAllowed = false;
       files = next;
-      turns.clear();
-      turns.addAll(next.keySet());
       list();
     }
     return listing;
@@ -198,6 +206,12 @@ final class FolderIndex {
       }
     }
     listing = new Listing(List.copyOf(brokers), List.copyOf(undone));
+    turns.clear();
+    turnsOfWithdrawn.clear();
+    for (InvitedBroker broker : brokers) {
+      boolean isWithdrawn = broker.denied() != null || broker.serviceList().changedMs() > 0;
+      (isWithdrawn ? turnsOfWithdrawn : turns).add(broker.id());
+    }
     Set<Access> stillAllowed =
         brokers.stream()
             .filter(broker -> broker.denied() == null)

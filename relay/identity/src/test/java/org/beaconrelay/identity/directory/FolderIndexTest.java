@@ -102,6 +102,20 @@ final class FolderIndexTest {
   }
 
   @Test
+  void findsAnOldCopyInPlaceOfARevocationAtTheNextRefresh() throws IOException {
+    List<String> revoked = addMany().subList(0, 20);
+    for (String id : revoked) {
+      SecretFile.write(directory.resolve(id), broker.withDenied(DenyReason.REVOKED).toText());
+    }
+    index.refresh();
+    index.refresh();
+    for (int i = 0; i < revoked.size(); i++) {
+      Files.writeString(directory.resolve(revoked.get(i)), broker.toText());
+      assertThat(refreshAndCountRevoked()).isEqualTo(revoked.size() - i - 1);
+    }
+  }
+
+  @Test
   void findsARestoreInPlaceAtTheNextRefresh() throws IOException {
     for (String id : addMany()) {
       revokeInPlace(id);
