@@ -8,6 +8,8 @@ import org.beaconrelay.app.terminal.ExitCode;
 /// Everything that is wrong with a configuration, to be reported together. A problem that is found
 /// twice is reported once.
 public final class Problems {
+  static final int MAX_LINES = 100;
+
   private final Set<String> lines = new LinkedHashSet<>();
   private int exitCode = ExitCode.OK;
 
@@ -16,14 +18,18 @@ public final class Problems {
   /// @param place where the value was given
   /// @param advice what is wrong, and what to do
   public void add(String place, String advice) {
-    lines.add(place + ": " + advice);
+    addLine(place, advice);
     exitCode = ExitCode.CONFIGURATION;
   }
 
   /// Adds a valid value that needs something that this host does not have.
   public void addUnavailable(String place, String advice) {
-    lines.add(place + ": " + advice);
+    addLine(place, advice);
     exitCode = exitCode == ExitCode.OK ? ExitCode.UNAVAILABLE : exitCode;
+  }
+
+  private void addLine(String place, String advice) {
+    lines.add(lines.size() < MAX_LINES ? place + ": " + advice : "further problems are not shown");
   }
 
   public boolean isEmpty() {

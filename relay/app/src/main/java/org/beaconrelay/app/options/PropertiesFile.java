@@ -22,7 +22,7 @@ import org.beaconrelay.endpoint.text.TypedText;
 /// Reads options from the file of `--config`.
 final class PropertiesFile {
   /// An invitation, or a URL with a password. The same options can also name a file or a host.
-  private static final Pattern SECRET = Pattern.compile("beacon(join)?1_|:.*@");
+  private static final Pattern SECRET = Pattern.compile("beacon(join)?1_|\\A[^:]*+:(?s:.*)@");
 
   /// Enough for 150,000 lines of `deny-from`.
   static final int MAX_BYTES = 4 << 20;

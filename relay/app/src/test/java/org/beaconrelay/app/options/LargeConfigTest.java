@@ -63,10 +63,17 @@ final class LargeConfigTest {
 
   @Test
   @Tag("slow")
-  void reportsAProblemForEachPartOfAList() throws IOException {
+  void reportsOnlyTheFirstProblems() throws IOException {
     String tests = lines(20_000, "service-test=s%d=off"::formatted);
     assertThat(check("bridge", "service=db=127.0.0.1:1\n" + tests).err())
-        .contains("s19999 is none of the services");
+        .contains("s0 is none of the services", "further problems are not shown")
+        .hasLineCount(Problems.MAX_LINES + 1);
+  }
+
+  @Test
+  void looksForAPasswordInALongLine() throws IOException {
+    String config = file("proxy=" + ":".repeat(1 << 20));
+    assertThat(Flags.values(BrokerOptions.ALL, "--config", config).warnings()).isEmpty();
   }
 
   @Test
