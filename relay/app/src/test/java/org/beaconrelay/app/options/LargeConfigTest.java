@@ -96,8 +96,15 @@ final class LargeConfigTest {
     }
   }
 
+  @Test
+  void refusesALongValue() throws IOException {
+    assertThat(check("relay", "deny-from=" + "x".repeat(1 << 20)).err())
+        .contains("is not an IP address")
+        .hasSizeLessThan(1000);
+  }
+
   @ParameterizedTest
-  @Tag("slow")
+  @Tag("system")
   @ValueSource(strings = {"x", "1", ":", "a.", "a:/", " ", "@", "=", "[", "\"", "-", "%"})
   void eachKindOfOptionRefusesALongValueOrTakesIt(String piece) {
     String value = "1" + piece.repeat(200_000 / piece.length()) + "!";
