@@ -113,7 +113,7 @@ public final class OfferedServices {
       publish();
     }
     round++;
-    giveToThoseThatWait(brokers);
+    giveToThoseThatWait(List.copyOf(brokers));
   }
 
   private void edit(Consumer<Set<String>> editor) throws IOException {
@@ -133,7 +133,7 @@ public final class OfferedServices {
     }
   }
 
-  private void giveToThoseThatWait(Collection<InvitedBroker> brokers) throws IOException {
+  private void giveToThoseThatWait(List<InvitedBroker> brokers) throws IOException {
     if (brokers.equals(allServed)) { // the same list while nothing changes, so this costs nothing
       return;
     }
@@ -143,7 +143,7 @@ public final class OfferedServices {
             .map(InvitedBroker::name)
             .collect(Collectors.toSet());
     if (names.isEmpty()) {
-      allServed = List.copyOf(brokers);
+      allServed = brokers;
     } else {
       SortedSet<String> offered = of(identity);
       offered.addAll(own);
