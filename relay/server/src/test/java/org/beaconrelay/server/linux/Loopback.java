@@ -24,7 +24,7 @@ public final class Loopback implements AutoCloseable {
   public record Connection(SocketChannel endpoint, int fd) {}
 
   /// Linux doubles it, which gives its usual initial size.
-  private static final int RECEIVE_BUFFER_BYTES = 64 << 10;
+  public static final int RECEIVE_BUFFER_BYTES = 64 << 10;
 
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_CONGESTION = 13;

@@ -3,6 +3,8 @@ package org.beaconrelay.server.splice;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import jdk.net.ExtendedSocketOptions;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.splice.SpliceRig.RiggedPair;
@@ -28,11 +30,14 @@ final class StuckReserveTest {
 
   /// A pair whose sink has a long send queue, but would accept more.
   @BeforeEach
-  void startASlowReader() {
+  void startASlowReader() throws IOException {
     behind = rig.pair().start();
-    while (rig.syscalls.sendQueueBytes(behind.brokerFd) < 10 * PipePool.MIN_WRITABLE_BYTES) {
+    // A delayed ACK would empty a queue of bytes that the reader's buffer already has.
+    long beyondItsBufferBytes = 2 * Loopback.RECEIVE_BUFFER_BYTES + 2 * PipePool.MIN_WRITABLE_BYTES;
+    while (behind.splice.toBroker().deliveredBytes() < beyondItsBufferBytes) {
       behind.bridgeSendsIfItCan(PipePool.MIN_WRITABLE_BYTES);
       rig.work();
+      behind.broker.setOption(ExtendedSocketOptions.TCP_QUICKACK, true); // opens the window now
     }
     assertThat(rig.syscalls.isWritable(behind.brokerFd)).isTrue();
     assertThat(rig.pipes.leasedCount()).isZero();
@@ -71,10 +76,10 @@ final class StuckReserveTest {
   void trustsWritableSinksWhileTheReserveIsUnused() {
     Stuck stuck = new Stuck(2);
     long deliveredBytes = behind.splice.toBroker().deliveredBytes();
-    behind.bridgeSendsIfItCan(10 * PipePool.MIN_WRITABLE_BYTES);
+    behind.bridgeSendsIfItCan(4 * PipePool.MIN_WRITABLE_BYTES);
     rig.work();
     assertThat(behind.splice.toBroker().deliveredBytes())
-        .isEqualTo(deliveredBytes + 10 * PipePool.MIN_WRITABLE_BYTES);
+        .isEqualTo(deliveredBytes + 4 * PipePool.MIN_WRITABLE_BYTES);
     stuck.end();
   }
 
