@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.settings.AddressRange;
 
 /// Networks as people write them: `10.0.0.0/8`, `2001:db8::/32`, or a single address. Names are not
@@ -48,8 +47,8 @@ public final class AddressRanges {
         // reported below
       }
     }
-    throw new BadValueException(
-        Quoted.of(host) + " is not an IP address: write networks as in 10.0.0.0/8,2001:db8::/32");
+    throw BadValueException.inPart(
+        host, "is not an IP address: write networks as in 10.0.0.0/8,2001:db8::/32");
   }
 
   private static int prefixLength(String host, String text, int bits) throws BadValueException {

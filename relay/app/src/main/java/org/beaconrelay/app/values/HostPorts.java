@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.net.URI;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.Urls;
-import org.beaconrelay.endpoint.text.Quoted;
 import org.jspecify.annotations.Nullable;
 
 /// Hosts and ports as people write them: `HOST:PORT` or `[::1]:PORT`. Names are not looked up.
@@ -79,8 +78,7 @@ public final class HostPorts {
       throw new BadValueException("write HOST:PORT, as in " + example);
     }
     if (!isIpv6 && !host.matches(NAME)) {
-      throw new BadValueException(
-          Quoted.withoutPassword(host) + " is not a host name or IP address");
+      throw BadValueException.inPart(host, "is not a host name or IP address");
     }
     try {
       return new HostPort(host, Numbers.parse(text.substring(colon + 1), minPort, MAX_PORT));

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.beaconrelay.endpoint.net.HostPort;
-import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.HostLimits;
 import org.beaconrelay.server.linux.DescriptorSocket;
@@ -85,8 +84,7 @@ public final class ListenAddresses {
     try {
       return InetAddress.getByName(host);
     } catch (UnknownHostException _) {
-      throw new BadValueException(
-          Quoted.of(host) + " is not an address of this host: write an IP address");
+      throw BadValueException.inPart(host, "is not an address of this host: write an IP address");
     }
   }
 }

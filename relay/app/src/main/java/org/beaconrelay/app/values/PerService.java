@@ -27,10 +27,10 @@ public record PerService<T>(String service, T value) {
     try {
       return new PerService<>(service, type.parser().parse(value));
     } catch (BadValueException e) {
-      throw new BadValueException(
-          type.accepts(service) && NamedService.isName(value) && !value.isEmpty()
-              ? "the name of the service comes first: write %s=%s".formatted(value, service)
-              : e.advice() + ", with NAME= in front for one service");
+      throw type.accepts(service) && NamedService.isName(value) && !value.isEmpty()
+          ? new BadValueException(
+              "the name of the service comes first: write %s=%s".formatted(value, service))
+          : e.followedBy(", with NAME= in front for one service");
     }
   }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
-import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.linux.DescriptorSocket;
 
@@ -83,9 +82,9 @@ public final class ServiceAddresses {
 
   static String name(String text) throws BadValueException {
     if (!isName(text)) {
-      throw new BadValueException(
-          Quoted.of(text)
-              + " is not a name for a service: write up to 64 letters, digits, dots, hyphens and"
+      throw BadValueException.inPart(
+          text,
+          "is not a name for a service: write up to 64 letters, digits, dots, hyphens and"
               + " underscores");
     }
     return text;

@@ -172,8 +172,7 @@ public record ValueType<T>(
           try {
             return parser.parse(text);
           } catch (BadValueException e) {
-            throw new BadValueException(
-                "%s; %s disables it".formatted(e.advice(), String.join(" or ", words)));
+            throw e.followedBy("; %s disables it".formatted(String.join(" or ", words)));
           }
         },
         value -> value.equals(off) ? OFF : formatter.apply(value));
@@ -183,7 +182,12 @@ public record ValueType<T>(
     if (text.isEmpty()) {
       throw new BadValueException("is empty: give it a value, or leave it out");
     }
-    return parser.parse(text);
+    try {
+      return parser.parse(text);
+    } catch (BadValueException e) {
+      // A part can be a piece of a password that has lost its @, and so is not recognised.
+      throw text.contains("@") ? e.withoutPart() : e;
+    }
   }
 
   boolean accepts(String text) {

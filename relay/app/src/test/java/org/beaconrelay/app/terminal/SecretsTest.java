@@ -7,13 +7,18 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +51,7 @@ final class SecretsTest {
         "bridge --relay http://user:hunter2@host:3128",
         "relay http://user:hunter2@host:3128",
         "http://user:hunter2@host:3128",
+        "bridge --service https://user:hunter2==@host:8200",
         "broker --invite hunter2",
         "broker --invite beacon1_hunter2",
         "broker --invite @beacon1_hunter2",
@@ -58,6 +64,39 @@ final class SecretsTest {
       })
   void onTheCommandLine(String arguments) {
     assertHidden(Outcome.of(arguments.split(" ", -1)));
+  }
+
+  /// Options split their values at commas, slashes and equals signs, which a password can have too.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "https://user:hunter2==@host:1",
+        "https://user:hunter2,x=hunter2@host:1",
+        "user:hunter2/x@host:1",
+        "user:hunter2@tcp(host:1)/db?tls=true",
+        "127.0.0.1:1=user:hunter2@host"
+      })
+  void inAPartOfAValue(String value) {
+    List<String> advice = new ArrayList<>();
+    for (OptionSet options : List.of(RelayOptions.ALL, BridgeOptions.ALL, BrokerOptions.ALL)) {
+      for (Option<?> option : options.all()) {
+        if (option.type().label().matches(".*(FILE|DIR)")) {
+          continue; // a path is not split, and its messages name it
+        }
+        try {
+          option.type().parse(value);
+        } catch (BadValueException e) {
+          advice.add(e.advice());
+        }
+      }
+    }
+    assertThat(advice).isNotEmpty().noneMatch(text -> text.contains("hunter2"));
+  }
+
+  @Test
+  void aWrongPartOfAValueWithoutAPasswordIsShown() {
+    assertThat(Outcome.of("relay", "--deny-from=10.0.0.0/8,ten/8").err())
+        .contains("\"ten\" is not an IP address");
   }
 
   @ParameterizedTest
