@@ -29,7 +29,9 @@ public final class Problems {
   }
 
   private void addLine(String place, String advice) {
-    lines.add(lines.size() < MAX_LINES ? place + ": " + advice : "further problems are not shown");
+    String line = place + ": " + advice;
+    boolean hasRoom = lines.size() < MAX_LINES || lines.contains(line);
+    lines.add(hasRoom ? line : "further problems are not shown");
   }
 
   public boolean isEmpty() {

@@ -71,6 +71,15 @@ final class LargeConfigTest {
   }
 
   @Test
+  void aProblemThatIsFoundAgainIsNoFurtherOne() {
+    Problems problems = new Problems();
+    for (int i = 0; i <= Problems.MAX_LINES; i++) {
+      problems.add("line " + i % Problems.MAX_LINES, "is wrong");
+    }
+    assertThat(problems.lines()).hasSize(Problems.MAX_LINES);
+  }
+
+  @Test
   void looksForAPasswordInALongLine() throws IOException {
     String config = file("proxy=" + ":".repeat(1 << 20));
     assertThat(Flags.values(BrokerOptions.ALL, "--config", config).warnings()).isEmpty();
