@@ -9,9 +9,14 @@ import static org.beaconrelay.app.fixtures.FaultySite.clockAhead;
 import static org.beaconrelay.app.fixtures.FaultySite.unusedAddress;
 import static org.beaconrelay.endpoint.pki.KeyedCertificate.pemOf;
 
+import java.io.Closeable;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +62,9 @@ final class TroubleshootingIT {
   private static List<String> launcher = List.of();
 
   private static List<String> checkOptions = List.of();
+
+  /// Those that a fault has opened, and its repair closes.
+  private static final List<Closeable> sockets = new ArrayList<>();
 
   interface Step {
     void run() throws Exception;
@@ -345,7 +353,31 @@ final class TroubleshootingIT {
               site.reset(BRIDGE, "pool");
               undoing(RELAY, "deny-from").run();
               site.start(BROKER, List.of());
+            }),
+        new Fault(
+            "`answers`",
+            "answers",
+            both,
+            "hangs",
+            TroubleshootingIT::callHungService,
+            () -> {
+              while (!sockets.isEmpty()) {
+                sockets.removeLast().close();
+              }
+              undoing(BRIDGE, "service").run();
             }));
+  }
+
+  /// Only the kernel accepts its connections.
+  private static void callHungService() throws Exception {
+    ServerSocket service = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+    sockets.add(service);
+    applying(BRIDGE, "service", "vault=127.0.0.1:" + service.getLocalPort()).run();
+    site.restart(BROKER).awaitErr("connected to bridge");
+    int port = Integer.parseInt(site.option(BROKER, "listen").split("[:=]", -1)[1]);
+    Socket caller = new Socket(InetAddress.getLoopbackAddress(), port);
+    sockets.add(caller);
+    caller.getOutputStream().write('?');
   }
 
   /// A fault that a restart of the part repairs.
