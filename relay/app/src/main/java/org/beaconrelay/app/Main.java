@@ -64,7 +64,7 @@ public final class Main {
           && wrong.getUnmatched().equals(List.of(HELP))) {
         return withOutput(terminal, showHelp(e.getCommandLine(), terminal));
       }
-      terminal.complain(UsageErrors.text(e));
+      terminal.complain(UsageErrors.text(e, List.of(arguments)));
       terminal
           .err()
           .printf("See '%s --help'.%n", e.getCommandLine().getCommandSpec().qualifiedName());

@@ -21,17 +21,26 @@ final class UsageErrors {
 
   private UsageErrors() {}
 
-  static String text(ParameterException problem) {
+  static String text(ParameterException problem, List<String> arguments) {
     return switch (problem) {
       case UnmatchedArgumentException e -> unmatched(e.getCommandLine(), e.getUnmatched());
       case MissingParameterException e when !e.getMissing().isEmpty() -> missing(e.getMissing());
       case OverwrittenOptionException e -> name(e.getOverwritten()) + " is given more than once";
-      case ParameterException e when e.getCause() instanceof BadValueException cause ->
-          "%s %s: %s"
-              .formatted(
-                  name(e.getArgSpec()), Quoted.withoutPassword(e.getValue()), cause.advice());
-      default -> String.valueOf(problem.getMessage());
+      case ParameterException e when e.getCause() instanceof BadValueException cause -> {
+        String typed = uncut(e.getValue(), arguments);
+        yield "%s %s: %s"
+            .formatted(name(e.getArgSpec()), Quoted.withoutPassword(typed), cause.adviceFor(typed));
+      }
+      default -> String.valueOf(problem.getMessage()).replaceAll("(?s)(?<=without ').*@", "***@");
     };
+  }
+
+  /// picocli cuts a list at each comma, also at one in a password.
+  private static String uncut(String value, List<String> arguments) {
+    return arguments.stream()
+        .filter(argument -> argument.contains(value + ",") && argument.contains("@"))
+        .findFirst()
+        .orElse(value);
   }
 
   private static String unmatched(CommandLine command, List<String> unmatched) {
@@ -48,7 +57,10 @@ final class UsageErrors {
       List<String> options =
           command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList();
       String typed = name.replaceFirst("^[\u2013\u2014]-?", "--"); // as word processors write --
-      return "unknown option " + Quoted.of(name) + DidYouMean.question(typed, options, "");
+      String shown = OPTION_NAME.matcher(name).matches() || !word.contains("@") ? name : word;
+      return "unknown option "
+          + Quoted.withoutPassword(shown)
+          + DidYouMean.question(typed, options, "");
     }
     Collection<String> subcommands = command.getSubcommands().keySet();
     return subcommands.isEmpty()

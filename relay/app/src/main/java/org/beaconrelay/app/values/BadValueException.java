@@ -6,36 +6,51 @@ import org.beaconrelay.endpoint.text.Quoted;
 public final class BadValueException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /// Of the part of the value with which the advice begins. Zero if it quotes none.
-  private final int partLength;
+  private final String adviceWithoutParts;
 
   /// @param advice what is wrong and what to write instead
   public BadValueException(String advice) {
-    this("", advice);
+    this(advice, advice);
   }
 
-  private BadValueException(String quotedPart, String rest) {
-    super(quotedPart + rest);
-    partLength = quotedPart.length();
+  /// @param advice has a part of the value
+  /// @param adviceWithoutParts takes its place if the value can have a password
+  BadValueException(String advice, String adviceWithoutParts) {
+    super(advice);
+    this.adviceWithoutParts = adviceWithoutParts;
   }
 
   /// @param fault what follows the quoted part, such as `is not a name`
   static BadValueException inPart(String part, String fault) {
-    return new BadValueException(Quoted.withoutPassword(part), " " + fault);
+    return new BadValueException(
+        Quoted.withoutPassword(part) + " " + fault, "a part of it " + fault);
+  }
+
+  /// @param rule which part comes first
+  /// @param swapped the value in the right order
+  static BadValueException inOrder(String rule, String swapped) {
+    return new BadValueException(rule + ": write " + swapped, rule);
   }
 
   public String advice() {
     return String.valueOf(getMessage());
   }
 
-  BadValueException followedBy(String more) {
-    return new BadValueException(
-        advice().substring(0, partLength), advice().substring(partLength) + more);
+  /// The advice for a whole value as it was typed. In one with an `@`, a part can be a piece of a
+  /// password that has lost its `@`, and so is not recognised.
+  public String adviceFor(String typed) {
+    return typed.contains("@") ? adviceWithoutParts : advice();
   }
 
-  BadValueException withoutPart() {
-    return partLength == 0
+  BadValueException followedBy(String more) {
+    return new BadValueException(advice() + more, adviceWithoutParts + more);
+  }
+
+  /// Without its text, only its place tells which value of a list is wrong.
+  BadValueException inList(int index, int size) {
+    return size == 1
         ? this
-        : new BadValueException("a part of it" + advice().substring(partLength));
+        : new BadValueException(
+            advice(), "value %d of %d: %s".formatted(index + 1, size, adviceWithoutParts));
   }
 }

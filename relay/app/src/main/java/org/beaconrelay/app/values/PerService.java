@@ -28,8 +28,7 @@ public record PerService<T>(String service, T value) {
       return new PerService<>(service, type.parser().parse(value));
     } catch (BadValueException e) {
       throw type.accepts(service) && NamedService.isName(value) && !value.isEmpty()
-          ? new BadValueException(
-              "the name of the service comes first: write %s=%s".formatted(value, service))
+          ? BadValueException.inOrder("the name of the service comes first", value + "=" + service)
           : e.followedBy(", with NAME= in front for one service");
     }
   }

@@ -36,7 +36,7 @@ public final class ServiceAddresses {
   private static NamedService service(String text) throws BadValueException {
     int equals = text.indexOf('=');
     if (equals > 0 && isAddress(text.substring(0, equals)) && isName(text.substring(equals + 1))) {
-      throw new BadValueException("at a bridge, the name comes first: write " + swap(text, equals));
+      throw BadValueException.inOrder("at a bridge, the name comes first", swap(text, equals));
     }
     String name = equals < 0 ? "" : name(text.substring(0, equals));
     String address = text.substring(equals + 1);
@@ -51,7 +51,7 @@ public final class ServiceAddresses {
   private static List<Listener> listeners(String text) throws BadValueException {
     int equals = text.lastIndexOf('=');
     if (equals > 0 && isName(text.substring(0, equals)) && isAddress(text.substring(equals + 1))) {
-      throw new BadValueException("at a broker, the name comes last: write " + swap(text, equals));
+      throw BadValueException.inOrder("at a broker, the name comes last", swap(text, equals));
     }
     String name = equals < 0 ? "" : name(text.substring(equals + 1));
     String address = equals < 0 ? text : text.substring(0, equals);

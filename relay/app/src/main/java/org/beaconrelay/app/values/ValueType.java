@@ -30,6 +30,7 @@ public record ValueType<T>(
   }
 
   private static final String OFF = "off";
+  private static final String TWICE = " is there twice: remove one";
 
   /// A flag without a value. In the environment and in a file, it is `true` or `false`.
   public static final ValueType<Boolean> SWITCH = oneOf(List.of(true, false)).labelled("");
@@ -49,6 +50,10 @@ public record ValueType<T>(
     // Other types refuse them anyway. Here they would name a new file, or a new identity.
     if (text.matches("[\\p{Pi}\\p{Pf}„‚].*")) {
       throw new BadValueException("has typographic quotes: write \" or leave them out");
+    }
+    // Messages name a path, and a URL can have a password.
+    if (text.matches("(?s)\\w+://.*")) {
+      throw new BadValueException("is a URL: write a path on this host");
     }
     try {
       return Path.of(text);
@@ -122,16 +127,21 @@ public record ValueType<T>(
         isSecret,
         text -> {
           Collection<T> values = mayRepeat ? new ArrayList<>() : new LinkedHashSet<>();
-          for (String part : text.split(",", -1)) {
-            String typed = TypedText.clean(part);
+          String[] texts = text.split(",", -1);
+          for (int i = 0; i < texts.length; i++) {
+            String typed = TypedText.clean(texts[i]);
             if (typed.isEmpty()) {
               throw new BadValueException("has nothing in front of or behind a comma: remove it");
             }
-            for (T value : parts.parse(typed)) {
-              if (!values.add(value)) {
-                String shown = isSecret ? formatter.apply(value) : typed;
-                throw new BadValueException(shown + " is there twice: remove one");
+            try {
+              for (T value : parts.parse(typed)) {
+                if (!values.add(value)) {
+                  String shown = isSecret ? formatter.apply(value) : typed;
+                  throw new BadValueException(shown + TWICE, "it" + TWICE);
+                }
               }
+            } catch (BadValueException e) {
+              throw e.inList(i, texts.length);
             }
           }
           if (values.isEmpty()) {
@@ -185,8 +195,7 @@ public record ValueType<T>(
     try {
       return parser.parse(text);
     } catch (BadValueException e) {
-      // A part can be a piece of a password that has lost its @, and so is not recognised.
-      throw text.contains("@") ? e.withoutPart() : e;
+      throw new BadValueException(e.adviceFor(text));
     }
   }
 

@@ -52,6 +52,14 @@ final class SecretsTest {
         "relay http://user:hunter2@host:3128",
         "http://user:hunter2@host:3128",
         "bridge --service https://user:hunter2==@host:8200",
+        "bridge --relay user:hunter2,user:hunter2,x@host:1",
+        "bridge --send-proxy v2=hunter2,x@host",
+        "bridge --service user:12=hunter2,x@host:1",
+        "bridge --ca https://user:hunter2,x@host/ca.pem --cert a,b --key a,b",
+        "relay --connection-log https://user:hunter2/x@host",
+        "relay --check-config=user:hunter2@host",
+        "setup --relay http://user:hunter2,x@host:1",
+        "doctor --replicas http://user:hunter2,x@host:1",
         "broker --invite hunter2",
         "broker --invite beacon1_hunter2",
         "broker --invite @beacon1_hunter2",
@@ -80,8 +88,8 @@ final class SecretsTest {
     List<String> advice = new ArrayList<>();
     for (OptionSet options : List.of(RelayOptions.ALL, BridgeOptions.ALL, BrokerOptions.ALL)) {
       for (Option<?> option : options.all()) {
-        if (option.type().label().matches(".*(FILE|DIR)")) {
-          continue; // a path is not split, and its messages name it
+        if (option.type().label().matches(".*(FILE|DIR)") && !value.contains("://")) {
+          continue; // it can be a path, and messages name those
         }
         try {
           option.type().parse(value);
@@ -91,6 +99,18 @@ final class SecretsTest {
       }
     }
     assertThat(advice).isNotEmpty().noneMatch(text -> text.contains("hunter2"));
+  }
+
+  @Test
+  void inAnArgumentWithABlank() {
+    assertHidden(Outcome.of("relay", "--proxy http://user:hunter2=x@host:1"));
+    assertHidden(Outcome.of("relay", "--config", "https://user:hunter2 x@host/relay.conf"));
+  }
+
+  @Test
+  void aWrongValueBesideOneWithAnAtSignIsNamedByItsPlace() {
+    assertThat(Outcome.of("bridge", "--service=my web=host:80,db=unix:/run/db@16/socket").err())
+        .contains("value 1 of 2: a part of it is not a name for a service");
   }
 
   @Test
