@@ -3,6 +3,7 @@ package org.beaconrelay.app;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.beaconrelay.app.options.DidYouMean;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.values.BadValueException;
@@ -27,7 +28,7 @@ final class UsageErrors {
       case MissingParameterException e when !e.getMissing().isEmpty() -> missing(e.getMissing());
       case OverwrittenOptionException e -> name(e.getOverwritten()) + " is given more than once";
       case ParameterException e when e.getCause() instanceof BadValueException cause -> {
-        String typed = uncut(e.getValue(), arguments);
+        String typed = uncut(name(e.getArgSpec()), e.getValue(), arguments);
         yield "%s %s: %s"
             .formatted(name(e.getArgSpec()), Quoted.withoutPassword(typed), cause.adviceFor(typed));
       }
@@ -36,8 +37,11 @@ final class UsageErrors {
   }
 
   /// picocli cuts a list at each comma, also at one in a password.
-  private static String uncut(String value, List<String> arguments) {
-    return arguments.stream()
+  private static String uncut(String option, String value, List<String> arguments) {
+    return IntStream.range(1, arguments.size())
+        .filter(
+            i -> arguments.get(i - 1).equals(option) || arguments.get(i).startsWith(option + "="))
+        .mapToObj(arguments::get)
         .filter(argument -> argument.contains(value + ",") && argument.contains("@"))
         .findFirst()
         .orElse(value);
@@ -57,10 +61,9 @@ final class UsageErrors {
       List<String> options =
           command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList();
       String typed = name.replaceFirst("^[\u2013\u2014]-?", "--"); // as word processors write --
-      String shown = OPTION_NAME.matcher(name).matches() || !word.contains("@") ? name : word;
-      return "unknown option "
-          + Quoted.withoutPassword(shown)
-          + DidYouMean.question(typed, options, "");
+      // Behind a blank or a colon, the name has run into a value.
+      String shown = word.contains("@") ? name.replaceFirst("(?s)([\\s:]).*", "$1***") : name;
+      return "unknown option " + Quoted.of(shown) + DidYouMean.question(typed, options, "");
     }
     Collection<String> subcommands = command.getSubcommands().keySet();
     return subcommands.isEmpty()

@@ -52,7 +52,7 @@ public record ValueType<T>(
       throw new BadValueException("has typographic quotes: write \" or leave them out");
     }
     // Messages name a path, and a URL can have a password.
-    if (text.matches("(?s)\\w+://.*")) {
+    if (text.matches("(?s)[\\w+.:-]+://.*")) {
       throw new BadValueException("is a URL: write a path on this host");
     }
     try {

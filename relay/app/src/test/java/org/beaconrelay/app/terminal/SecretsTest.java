@@ -57,6 +57,7 @@ final class SecretsTest {
         "bridge --service user:12=hunter2,x@host:1",
         "bridge --ca https://user:hunter2,x@host/ca.pem --cert a,b --key a,b",
         "relay --connection-log https://user:hunter2/x@host",
+        "relay --connection-log syslog+tls://user:hunter2/x@host",
         "relay --check-config=user:hunter2@host",
         "setup --relay http://user:hunter2,x@host:1",
         "doctor --replicas http://user:hunter2,x@host:1",
@@ -111,6 +112,14 @@ final class SecretsTest {
   void aWrongValueBesideOneWithAnAtSignIsNamedByItsPlace() {
     assertThat(Outcome.of("bridge", "--service=my web=host:80,db=unix:/run/db@16/socket").err())
         .contains("value 1 of 2: a part of it is not a name for a service");
+  }
+
+  @Test
+  void aHarmlessAtSignHidesNoOtherArgumentAndNoName() {
+    assertThat(Outcome.of("setup", "--service=a=b:1,c=unix:/d@e", "--relay", "a=b:1").err())
+        .contains("--relay \"a=b:1\"");
+    assertThat(Outcome.of("relay", "--tls.cert=/etc/beacon@eu").err()).contains("\"--tls.cert\"");
+    assertThat(Outcome.of("relay", "--identity /var/beacon@eu").err()).contains("\"--identity ");
   }
 
   @Test
