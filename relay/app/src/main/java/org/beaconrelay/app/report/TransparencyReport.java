@@ -212,6 +212,8 @@ final class TransparencyReport {
           (date, bytes) -> {
             Day day = Objects.requireNonNull(days.get(date));
             day.uncounted = day.uncounted.plus(bytes);
+            // Its number of records can still be right, if as many others were dropped.
+            day.hasGap = true;
           });
     }
   }

@@ -394,6 +394,24 @@ final class UsageTest {
   }
 
   @Test
+  void aRecordOfAnEarlierReleaseDoesNotMakeUpForADroppedOne() throws IOException {
+    Relay earlier = start("log", false);
+    earlier.carry(7);
+    pass(12 * 60 - 1);
+    Relay relay = earlier.replace("log", true);
+    pass(1);
+    earlier.stop();
+    relay.getLog();
+    passHours(1);
+    isDiskFull = true;
+    relay.carry(30);
+    relay.closeLink();
+    isDiskFull = false;
+    passHours(48);
+    assertThat(days()).startsWith("30 incomplete", "0 whole");
+  }
+
+  @Test
   void aFullDiskLosesRecordsButNoBytes() {
     Relay relay = start("log", true);
     passHours(35);
