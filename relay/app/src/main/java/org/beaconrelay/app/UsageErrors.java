@@ -61,9 +61,14 @@ final class UsageErrors {
       List<String> options =
           command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList();
       String typed = name.replaceFirst("^[\u2013\u2014]-?", "--"); // as word processors write --
-      // Behind a blank or a colon, the name has run into a value.
-      String shown = word.contains("@") ? name.replaceFirst("(?s)([\\s:]).*", "$1***") : name;
-      return "unknown option " + Quoted.of(shown) + DidYouMean.question(typed, options, "");
+      String shown = name;
+      if (word.contains("@")) {
+        // Behind a blank or a colon, a name has run into a value. Other words may end a password.
+        shown = typed.startsWith("--") ? name.replaceFirst("(?s)([\\s:]).*", "$1***") : word;
+      }
+      return "unknown option "
+          + Quoted.withoutPassword(shown)
+          + DidYouMean.question(typed, options, "");
     }
     Collection<String> subcommands = command.getSubcommands().keySet();
     return subcommands.isEmpty()
