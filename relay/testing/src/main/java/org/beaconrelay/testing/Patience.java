@@ -12,7 +12,17 @@ public final class Patience {
   private static final long MIN_PAUSE_NS = Duration.ofMillis(1).toNanos();
   private static final long MAX_PAUSE_NS = Duration.ofMillis(50).toNanos();
 
+  /// Two of the longest ticks that Linux has.
+  private static final Duration TWO_TICKS = Duration.ofMillis(20);
+
   private Patience() {}
+
+  /// Waits until a change gives a file other times than the last change did. Before Linux 6.13,
+  /// those times advance only with the tick of the kernel.
+  public static void untilFileTimesAdvance() {
+    long startNs = System.nanoTime();
+    until(Duration.ofMinutes(1), "a tick", () -> System.nanoTime() - startNs > TWO_TICKS.toNanos());
+  }
 
   /// Waits until `condition` is true.
   ///

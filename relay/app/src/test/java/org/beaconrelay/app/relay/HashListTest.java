@@ -25,6 +25,7 @@ import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.settings.TimeoutSettings;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ final class HashListTest {
 
   private void write(String... lines) throws IOException {
     Files.write(path, List.of(lines));
+    Patience.untilFileTimesAdvance();
   }
 
   private HashList read() throws BadValueException {

@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.server.transport.TlsServer;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ final class RelayIdentityTest {
   private void write(KeyedCertificate certificate) throws IOException {
     Files.writeString(files.chain(), certificate.certificatePem());
     Files.writeString(files.key(), certificate.keyPem());
+    Patience.untilFileTimesAdvance();
   }
 
   private void lookTwice() {
