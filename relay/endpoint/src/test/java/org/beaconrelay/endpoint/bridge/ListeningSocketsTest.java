@@ -1,10 +1,12 @@
 package org.beaconrelay.endpoint.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
@@ -35,6 +37,10 @@ final class ListeningSocketsTest {
   })
   void containTheAddressOfAProgram(String listens, String asked, boolean isFound)
       throws IOException {
+    assumeTrue(
+        !listens.contains(":")
+            || NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null,
+        "IPv6");
     // With port 0, another test could get the same port, at another address or after the close.
     try (ServerSocket server =
         new ServerSocket(StablePorts.next(), 1, InetAddress.ofLiteral(listens))) {
