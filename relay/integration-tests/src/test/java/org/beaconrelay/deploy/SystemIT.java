@@ -141,7 +141,8 @@ final class SystemIT {
     check("cluster/run", Release.make().image(), "join");
   }
 
-  /// `helm upgrade` from the last release fails no request, and keeps the relay's key.
+  /// `helm upgrade` from the last release and `helm rollback` fail no request, and keep the relay's
+  /// key.
   @Test
   @Timeout(2 * Release.TIMEOUT_S + 600) // the script bounds itself
   @Needs(
