@@ -3,6 +3,8 @@ package org.beaconrelay.testing;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -13,6 +15,11 @@ public final class SourceAddresses {
   private static final AtomicInteger count = new AtomicInteger();
 
   private SourceAddresses() {}
+
+  /// A container often has IPv6 sockets, but not the address ::1.
+  public static boolean hasIpv6Loopback() throws SocketException {
+    return NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null;
+  }
 
   /// Returns the next address of 127.1.0.1, 127.1.0.2 and so on, with port 0.
   public static InetSocketAddress next() {

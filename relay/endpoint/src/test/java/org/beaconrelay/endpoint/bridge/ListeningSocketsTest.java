@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
@@ -15,6 +14,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.SourceAddresses;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,10 +37,7 @@ final class ListeningSocketsTest {
   })
   void containTheAddressOfAProgram(String listens, String asked, boolean isFound)
       throws IOException {
-    assumeTrue(
-        !listens.contains(":")
-            || NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null,
-        "IPv6");
+    assumeTrue(!listens.contains(":") || SourceAddresses.hasIpv6Loopback(), "IPv6");
     // With port 0, another test could get the same port, at another address or after the close.
     try (ServerSocket server =
         new ServerSocket(StablePorts.next(), 1, InetAddress.ofLiteral(listens))) {

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.SourceAddresses;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,11 +25,7 @@ final class TcpSocketsTest {
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0", "::"})
   void oneSocketAcceptsBothFamilies(String any) throws IOException {
-    // A container often has IPv6 sockets, but no IPv6 address.
-    assumeTrue(
-        socket.allowsIpv6()
-            && NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null,
-        "IPv6");
+    assumeTrue(socket.allowsIpv6() && SourceAddresses.hasIpv6Loopback(), "IPv6");
     int fd = socket.listenForBoth(new InetSocketAddress(InetAddress.ofLiteral(any), 0), OPTIONS);
     assertThat(fd).isPositive();
     int port = socket.address(fd).getPort();
