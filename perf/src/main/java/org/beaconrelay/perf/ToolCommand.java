@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.app.ListOptions;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.endpoint.text.SecretText;
@@ -100,6 +101,11 @@ public abstract class ToolCommand implements Callable<Integer> {
                   : String.valueOf(failure.getMessage());
           SecretText.hide(name + ": " + text).lines().forEach(Progress::say);
           return failure instanceof IllegalArgumentException ? EXIT_USAGE : 1;
+        });
+    commandLine.setExecutionStrategy(
+        parsed -> {
+          ListOptions.refuseEmptyEntries(parsed);
+          return new CommandLine.RunLast().execute(parsed);
         });
     return commandLine.execute(arguments);
   }

@@ -109,6 +109,7 @@ public final class Main {
       return new VersionCommand().run(innermost, terminal);
     }
     if (innermost.commandSpec().userObject() instanceof Subcommand command) {
+      ListOptions.refuseEmptyEntries(innermost);
       return command.run(innermost, terminal);
     }
     asked.usage(terminal.err(), Ansi.OFF);

@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BridgeServices;
-import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.pki.NewFiles.NewFile;
@@ -145,9 +144,6 @@ public final class SetupCommand implements Subcommand {
 
   private List<String> bridgeOptions(OptionValues values, boolean hasStore) {
     BridgeServices.healthChecks(values, BridgeServices.read(values));
-    if (relays == null || relays.isEmpty()) {
-      values.refuse(EndpointOptions.RELAYS, "name at least one relay");
-    }
     if (!fitsLines(services.stream())) {
       values.refuse(BridgeOptions.SERVICES, FITS_NO_LINE);
     }

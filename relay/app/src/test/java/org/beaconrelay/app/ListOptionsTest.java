@@ -1,0 +1,70 @@
+package org.beaconrelay.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
+import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.identity.directory.BridgeFolder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ListOptionsTest {
+  private static final String EMPTY = "has nothing in front of or behind a comma";
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "change app --services vault, db              | --services",
+        "change app --services=vault,, db             | --services",
+        "change app --services vault --services ,     | --services",
+        "change app db --services ,vault              | --services",
+        "change app --services vault,\u00a0 db        | --services",
+        "invite ci --services db, vault               | --services",
+        "doctor --replicas localhost,                 | --replicas",
+        "setup --service a:1 --out none --relay r,    | --relay",
+        "setup --service a:1 --out none --relay ,     | --relay",
+        "setup --service a:1, --out none --relay r    | --service",
+        "bridge --check-config --relay r:1,           | --relay"
+      })
+  void refusesAnEmptyEntryOnTheCommandLine(String arguments, String option) {
+    Outcome outcome = Outcome.of(arguments.split(" ", -1));
+    assertThat(outcome.err()).containsPattern(option + "\\b.*" + EMPTY);
+    assertThat(outcome.exitCode()).isIn(ExitCode.USAGE, ExitCode.CONFIGURATION);
+  }
+
+  @Test
+  void refusesAnEmptyEntryInTheEnvironment() {
+    Map<String, String> environment = Map.of("BEACON_DENY_FROM", "10.0.0.0/8, ");
+    assertThat(Outcome.of(environment, new byte[0], "relay", "--check-config").err())
+        .contains(EMPTY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"deny-from=10.0.0.0/8,\n", "deny-from=10.0.0.0/8\ndeny-from=\n"})
+  void refusesAnEmptyEntryInAFile(String text) throws IOException {
+    Path file = Files.writeString(folder.resolve("relay.conf"), text);
+    assertThat(Outcome.of("relay", "--check-config", "--config=" + file).err()).contains(EMPTY);
+  }
+
+  @Test
+  void acceptsAListWithoutEmptyEntries() throws Exception {
+    BridgeFolder identity = BridgeFolder.openOrCreate(folder, InstantSource.system());
+    identity.setRelay(Map.of("relay", "relay.example.com:443"));
+    Outcome outcome =
+        Outcome.of(
+            "invite", "app", "--services=db,vault", "--services=web", "--identity=" + folder);
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(identity.all().getFirst().services()).containsExactly("db", "vault", "web");
+  }
+}
