@@ -2,20 +2,27 @@ package org.beaconrelay.endpoint.pki;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.pki.PemComments.Skipped;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
 /// Reads files with certificates: one, a chain, or several CAs. They are PEM with any text between
-/// the certificates, and only a chain cannot be DER. Private keys in them are ignored.
+/// the certificates, and only a chain cannot be DER. Private keys in them are ignored, and so are
+/// blocks that are commented out.
 ///
 /// The JDK parses each certificate, because an info_hash needs its very bytes, and BouncyCastle
 /// would encode them anew.
@@ -26,6 +33,8 @@ public final class CertificateFile {
 
   private static final int MAX_AUTHORITIES_BYTES = 4 << 20;
   private static final int MAX_CHAIN = 10;
+  private static final Pattern CERTIFICATE_BLOCK =
+      Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END");
 
   private CertificateFile() {}
 
@@ -64,7 +73,8 @@ public final class CertificateFile {
       throws PkiException {
     byte[] content = FileBytes.read(file, MAX_AUTHORITIES_BYTES);
     FileBytes.check(content, MAX_AUTHORITIES_BYTES, "a file of certificates");
-    List<PemObject> blocks = PemFile.blocks(content);
+    List<Skipped> comments = new ArrayList<>();
+    List<PemObject> blocks = PemFile.blocks(content, comments);
     if (blocks.isEmpty()) {
       return List.of(parseDer(content));
     }
@@ -79,16 +89,62 @@ public final class CertificateFile {
         if (subject == null) {
           throw new PkiException("is damaged: number %d %s".formatted(number, e.problem()));
         }
-        String reason = e.problem().substring(e.problem().lastIndexOf(':') + 1).strip();
-        skipped.add(
-            "Java cannot read number %d, \"%.200s\": %s".formatted(number, subject, reason));
+        skipped.add(cannotRead(number, subject, e));
       }
     }
     if (usable.isEmpty()) {
       throw new PkiException("has no usable CA: " + skipped.getFirst());
     }
-    skipped.forEach(why -> warnings.accept("%s: a CA is skipped: %s".formatted(file, why)));
+    comments.forEach(block -> warnings.accept(skipWarning(file, block.cause())));
+    skipped.forEach(why -> warnings.accept(skipWarning(file, why)));
     return List.copyOf(usable);
+  }
+
+  /// Like [#readAuthorities], for a file that all programs of the host share. It also skips what is
+  /// damaged.
+  ///
+  /// @return can be empty
+  public static List<X509Certificate> readHostBundle(Path file, Consumer<String> warnings)
+      throws IOException {
+    String text =
+        PemComments.remove(
+            new String(Files.readAllBytes(file), StandardCharsets.UTF_8),
+            block -> warnings.accept(skipWarning(file, block.cause())));
+    List<X509Certificate> usable = new ArrayList<>();
+    int number = 0;
+    for (MatchResult block : CERTIFICATE_BLOCK.matcher(text).results().toList()) {
+      number++;
+      byte[] der = decode(block.group(1));
+      try {
+        usable.add(parseDer(der));
+      } catch (PkiException e) {
+        String subject = subjectOf(der);
+        String why =
+            subject == null
+                ? "number %d is damaged".formatted(number)
+                : cannotRead(number, subject, e);
+        warnings.accept(skipWarning(file, why));
+      }
+    }
+    return usable;
+  }
+
+  /// @return no bytes if it is not Base64
+  private static byte[] decode(String base64) {
+    try {
+      return Base64.getMimeDecoder().decode(base64);
+    } catch (IllegalArgumentException _) {
+      return new byte[0];
+    }
+  }
+
+  private static String cannotRead(int number, String subject, PkiException e) {
+    String reason = e.problem().substring(e.problem().lastIndexOf(':') + 1).strip();
+    return "Java cannot read number %d, \"%.200s\": %s".formatted(number, subject, reason);
+  }
+
+  private static String skipWarning(Path file, String why) {
+    return "%s: a CA is skipped: %s".formatted(file, why);
   }
 
   /// @return null if the bytes do not even have the structure of a certificate

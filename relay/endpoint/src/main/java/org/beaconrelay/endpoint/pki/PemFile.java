@@ -1,13 +1,15 @@
 package org.beaconrelay.endpoint.pki;
 
+import static org.beaconrelay.endpoint.pki.PemComments.BOUNDARY;
+
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.PemComments.Skipped;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
@@ -15,25 +17,45 @@ import org.bouncycastle.util.io.pem.PemReader;
 final class PemFile {
   static final int DER_SEQUENCE = 0x30;
 
-  /// [PemReader] silently skips a block unless these have their own lines. They do not after `cat`
-  /// of a file without a last line end, nor in YAML or JSON.
-  private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) [A-Z0-9 .]{1,64}-----");
-
   private PemFile() {}
 
+  /// For a key or a chain, of which no part may get lost by accident.
+  ///
   /// @param file not empty
   /// @return an empty list if it is DER, or text without a block
   /// @throws PkiException if a block is damaged; the message contains no part of it
   static List<PemObject> blocks(byte[] file) throws PkiException {
+    List<Skipped> skipped = new ArrayList<>();
+    List<PemObject> blocks = blocks(file, skipped);
+    for (Skipped block : skipped) {
+      if (!block.isComment()) {
+        throw damaged(block.cause());
+      }
+    }
+    return blocks;
+  }
+
+  /// Like [#blocks(byte[])], but adds each block that is not read to `skipped`.
+  static List<PemObject> blocks(byte[] file, List<Skipped> skipped) throws PkiException {
     String text;
     try {
-      text = TextEncoding.decode(file).replace("\\r", "").replace("\\n", "\n");
+      text = PemComments.remove(TextEncoding.decode(file), skipped::add);
     } catch (IOException _) {
       if (file[0] == DER_SEQUENCE) {
         return List.of();
       }
       throw new PkiException("is UTF-16 or binary. Save it as UTF-8, or export it as PEM");
     }
+    List<PemObject> blocks = parse(text.replace("\\r", "").replace("\\n", "\n"));
+    if (blocks.isEmpty() && !skipped.isEmpty()) {
+      throw new PkiException("has nothing to read: " + skipped.getFirst().cause());
+    }
+    return blocks;
+  }
+
+  private static List<PemObject> parse(String text) throws PkiException {
+    // PemReader silently skips a block unless BEGIN and END have their own lines. They do not after
+    // `cat` of a file without a last line end, nor in YAML or JSON.
     String lines = BOUNDARY.matcher(text).replaceAll("\n$0\n");
     List<PemObject> blocks = new ArrayList<>();
     try (PemReader reader = new PemReader(new StringReader(lines))) {

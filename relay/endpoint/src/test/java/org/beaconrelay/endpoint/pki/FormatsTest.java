@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Certificates and keys as editors, shells and other programs write them.
@@ -79,6 +80,68 @@ final class FormatsTest {
     assertReadable(text -> text.replace("-----BEGIN", "\uFEFF-----BEGIN"), UTF_8);
     String other = PemFile.text("X9.42 DH PARAMETERS", new byte[3]);
     assertReadable(text -> other + text + other, UTF_8);
+  }
+
+  @Test
+  void readsWhatJqPrints() throws Exception {
+    assertReadable(text -> '"' + text.replace("\n", "\\n") + '"', UTF_8);
+    assertReadable(
+        text ->
+            "[\"" + text.replace("\n-----BEGIN", "\", \"-----BEGIN").replace("\n", "\\n") + "\"]",
+        UTF_8);
+    assertReadable(text -> ("subject=CN = é\n" + text).replace("\n", "\\n"), UTF_8);
+  }
+
+  private static List<UnaryOperator<String>> comments() {
+    return List.of(
+        block -> "# " + block,
+        block -> "\uFEFF  ##" + block.replace("\n", "\r\n"),
+        block -> block.replaceAll("(?m)^", "# "),
+        block -> block.replaceAll("(?m)^-----", "#-----"),
+        block -> "# " + block.repeat(2).replace("\n", " ") + "\n",
+        block -> "# " + block.repeat(2).replace("\n", "\\n") + "\n");
+  }
+
+  @ParameterizedTest
+  @MethodSource("comments")
+  void readsNoBlockThatIsCommentedOut(UnaryOperator<String> comment) throws Exception {
+    String old = comment.apply(ca.certificatePem());
+    String current = bridge.certificatePem();
+    for (String text : List.of(old + current, current + old, current.strip() + old)) {
+      byte[] bytes = text.getBytes(UTF_8);
+      Path file = Files.write(folder.resolve("ca.pem"), bytes);
+      List<String> warnings = new ArrayList<>();
+      assertThat(CertificateFile.readAuthorities(file, warnings::add))
+          .containsExactly(bridge.certificate());
+      assertThat(warnings).singleElement().asString().endsWith(" is commented out");
+      assertThat(CertificateFile.parseChain(bytes)).containsExactly(bridge.certificate());
+      assertThat(CertificateFile.parse(bytes)).isEqualTo(bridge.certificate());
+    }
+    assertThat(PrivateKeyFile.parse((comment.apply(ca.keyPem()) + bridge.keyPem()).getBytes(UTF_8)))
+        .isEqualTo(bridge.key());
+    Path only = Files.writeString(folder.resolve("only"), old + comment.apply(ca.keyPem()));
+    for (ThrowingReader reader : READERS) {
+      assertThatThrownBy(() -> reader.read(only))
+          .hasMessage("has nothing to read: the block in line 1 is commented out");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"// ", ";", "OLD", "-", "# a file without a last line end"})
+  void namesABlockBehindOtherText(String text) throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("ca.pem"), "\n" + text + ca.certificatePem() + bridge.certificatePem());
+    String cause = "the block in line 2 has text before its -----BEGIN. Begin a new line there";
+    List<String> warnings = new ArrayList<>();
+    assertThat(CertificateFile.readAuthorities(file, warnings::add))
+        .containsExactly(bridge.certificate());
+    assertThat(warnings).containsExactly(file + ": a CA is skipped: " + cause);
+    for (ThrowingReader reader :
+        List.<ThrowingReader>of(
+            CertificateFile::readChain, CertificateFile::read, PrivateKeyFile::read)) {
+      assertThatThrownBy(() -> reader.read(file)).hasMessageContaining(cause);
+    }
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
@@ -36,6 +37,30 @@ final class HostAuthoritiesTest {
   @Test
   void theVariableReplacesAllOthers() throws Exception {
     assertThat(HostAuthorities.load(bundle().toString(), List.of())).containsExactly(own);
+  }
+
+  @Test
+  void aCaThatIsCommentedOutIsNotTrusted() throws Exception {
+    String old = CertificateAuthority.create("old", InstantSource.system()).own().certificatePem();
+    Path bundle = bundle();
+    for (String comment : List.of("# " + old, old.replaceAll("(?m)^", "#"), "// " + old)) {
+      Files.writeString(bundle, comment, StandardOpenOption.APPEND);
+      assertThat(HostAuthorities.load(bundle.toString(), List.of())).containsExactly(own);
+    }
+  }
+
+  @Test
+  void namesWhatItSkips() throws Exception {
+    Path bundle = bundle();
+    Files.writeString(
+        bundle,
+        "#" + Files.readString(bundle).replace("\r\n", " ") + "\n" + Files.readString(bundle));
+    List<String> warnings = new ArrayList<>();
+    assertThat(HostAuthorities.read(bundle, warnings::add)).containsExactly(own);
+    assertThat(warnings)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("a CA is skipped: the block in line 1 "),
+            second -> assertThat(second).endsWith("a CA is skipped: number 1 is damaged"));
   }
 
   @Test
