@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import contextlib
+import pathlib
 import shutil
 import signal
 import socket
@@ -108,7 +109,10 @@ class Site:
         """Add a bridge first. The broker listens for each of the services; "" is the one without a name."""
         name = f"broker-{len(self.brokers)}"
         if self.enrols:
-            identity = ["--invite", invitation or self.invite(name), "--identity", name]
+            file = pathlib.Path(self.folder, f"{name}.invitation")
+            file.touch(mode=0o600)
+            file.write_text(invitation or self.invite(name))
+            identity = ["--invite", f"@{file}", "--identity", name]
         else:
             identity = [*self.relay_options(), *pki_files("broker")]
         ports = {service: self.free_port() for service in services}

@@ -11,6 +11,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.ListOptions;
+import org.beaconrelay.app.UsageErrors;
+import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.endpoint.text.SecretText;
@@ -70,7 +72,8 @@ public abstract class ToolCommand implements Callable<Integer> {
   ///
   /// @return the exit code
   public static int run(ToolCommand tool, String... arguments) {
-    CommandLine commandLine = new CommandLine(tool);
+    CommandLine commandLine =
+        new CommandLine(tool).registerConverter(Path.class, ValueType.FILE::parse);
     commandLine
         .getCommandSpec()
         .exitCodeOnInvalidInput(EXIT_USAGE)
@@ -86,12 +89,9 @@ public abstract class ToolCommand implements Callable<Integer> {
     IParameterExceptionHandler usual = commandLine.getParameterExceptionHandler();
     commandLine.setParameterExceptionHandler(
         (wrong, all) -> {
-          String text = String.valueOf(wrong.getMessage());
+          String text = SecretText.hide(UsageErrors.text(wrong, List.of(all)));
           return usual.handleParseException(
-              SecretText.isIn(text)
-                  ? new ParameterException(wrong.getCommandLine(), SecretText.hide(text))
-                  : wrong,
-              all);
+              new ParameterException(wrong.getCommandLine(), text), all);
         });
     commandLine.setExecutionExceptionHandler(
         (failure, _, _) -> {
@@ -104,6 +104,7 @@ public abstract class ToolCommand implements Callable<Integer> {
         });
     commandLine.setExecutionStrategy(
         parsed -> {
+          UsageErrors.refuseInvitations(commandLine, arguments);
           ListOptions.refuseEmptyEntries(parsed);
           return new CommandLine.RunLast().execute(parsed);
         });

@@ -57,6 +57,7 @@ public final class Main {
     String[] arguments = given.length > 0 && given[0].equals(HELP) ? helpOf(given) : given;
     CommandLine commandLine = CommandLines.create(arguments);
     try {
+      UsageErrors.refuseInvitations(commandLine, arguments);
       ParseResult parsed = commandLine.parseArgs(arguments);
       return withOutput(terminal, run(terminal, parsed));
     } catch (ParameterException e) {

@@ -3,11 +3,13 @@ package org.beaconrelay.app;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.DidYouMean;
-import org.beaconrelay.app.terminal.Subcommand;
+import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.SecretText;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
@@ -16,66 +18,66 @@ import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// One-line messages about a wrong command line.
-final class UsageErrors {
-  private static final Pattern OPTION_NAME = Pattern.compile("[-\u2013\u2014]-?[A-Za-z_-]+");
+/// One-line messages about a wrong command line. A secret without quotes falls into several
+/// arguments, so none is repeated if the line can have one.
+public final class UsageErrors {
+  private static final Pattern OPTION_NAME = Pattern.compile("[-\u2013\u2014]-?[A-Za-z._-]+");
+
+  /// The prefix, and the header of zlib in Base64, which the name of a file does not have.
+  private static final Pattern INVITATION = Pattern.compile("beacon(join)?1_eJ");
 
   private UsageErrors() {}
 
-  static String text(ParameterException problem, List<String> arguments) {
+  /// @throws ParameterException if an argument has the text of an invitation, even a wrapped one
+  public static void refuseInvitations(CommandLine command, String... arguments) {
+    if (INVITATION.matcher(String.join("", arguments).replaceAll("\\W", "")).find()) {
+      throw new ParameterException(
+          command,
+          "every user of this host can read an invitation in the process list. Put it into a"
+              + " private file and write --invite @FILE, or set the variable BEACON_INVITE");
+    }
+  }
+
+  public static String text(ParameterException problem, List<String> arguments) {
+    String line = String.join(" ", arguments);
     return switch (problem) {
-      case UnmatchedArgumentException e -> unmatched(e.getCommandLine(), e.getUnmatched());
+      case UnmatchedArgumentException e when !e.getUnmatched().isEmpty() ->
+          unmatched(e, arguments, canHaveSecret(line));
       case MissingParameterException e when !e.getMissing().isEmpty() -> missing(e.getMissing());
       case OverwrittenOptionException e -> name(e.getOverwritten()) + " is given more than once";
       case ParameterException e when e.getCause() instanceof BadValueException cause -> {
-        String typed = uncut(name(e.getArgSpec()), e.getValue(), arguments);
-        yield "%s %s: %s"
-            .formatted(name(e.getArgSpec()), Quoted.withoutPassword(typed), cause.adviceFor(typed));
+        String value = canHaveSecret(line) ? "" : " " + Quoted.withoutPassword(e.getValue());
+        yield name(e.getArgSpec()) + value + ": " + cause.adviceFor(line);
       }
-      default -> String.valueOf(problem.getMessage()).replaceAll("(?s)(?<=without ').*@", "***@");
+      default -> String.valueOf(problem.getMessage()).replaceAll("(?s)(?<=without ').*'", "***'");
     };
   }
 
-  /// picocli cuts a list at each comma, also at one in a password.
-  private static String uncut(String option, String value, List<String> arguments) {
-    return IntStream.range(1, arguments.size())
-        .filter(
-            i -> arguments.get(i - 1).equals(option) || arguments.get(i).startsWith(option + "="))
-        .mapToObj(arguments::get)
-        .filter(argument -> argument.contains(value + ",") && argument.contains("@"))
-        .findFirst()
-        .orElse(value);
+  private static boolean canHaveSecret(String line) {
+    return line.contains("@")
+        || SecretText.isIn(line)
+        || Stream.concat(RelayOptions.ALL.all().stream(), CheckOptions.ALL.all().stream())
+            .anyMatch(option -> option.type().isSecret() && line.contains(option.flag()));
   }
 
-  private static String unmatched(CommandLine command, List<String> unmatched) {
-    String word = unmatched.getFirst();
-    int equals = word.indexOf('=');
-    String name = equals < 0 ? word : word.substring(0, equals);
-    if (!OPTION_NAME.matcher(name).matches()
-        && command.getCommandSpec().userObject() instanceof Subcommand asked
-        && asked.takesSecrets()) {
-      return "unexpected argument, not shown because it may be a secret. Write --option VALUE,"
-          + " and put quotes around a value with blanks";
-    }
-    if (word.matches("[-\u2013\u2014].*")) {
+  private static String unmatched(
+      UnmatchedArgumentException problem, List<String> arguments, boolean canHaveSecret) {
+    CommandLine command = problem.getCommandLine();
+    String word = problem.getUnmatched().getFirst();
+    String name = word.replaceFirst("(?s)=.*", "");
+    String place = "at position " + (arguments.lastIndexOf(word) + 1);
+    String shown = canHaveSecret ? place : Quoted.of(name);
+    if (OPTION_NAME.matcher(name).matches()) {
       List<String> options =
           command.getCommandSpec().options().stream().map(OptionSpec::longestName).toList();
       String typed = name.replaceFirst("^[\u2013\u2014]-?", "--"); // as word processors write --
-      String shown = name;
-      if (word.contains("@")) {
-        // Behind a blank or a colon, a name has run into a value. Other words may end a password.
-        shown = typed.startsWith("--") ? name.replaceFirst("(?s)([\\s:]).*", "$1***") : word;
-      }
-      return "unknown option "
-          + Quoted.withoutPassword(shown)
-          + DidYouMean.question(typed, options, "");
+      return "unknown option " + shown + DidYouMean.question(typed, options, "");
     }
     Collection<String> subcommands = command.getSubcommands().keySet();
     return subcommands.isEmpty()
-        ? "unexpected argument " + Quoted.withoutPassword(word)
-        : "unknown command "
-            + Quoted.withoutPassword(word)
-            + DidYouMean.question(word, subcommands, "");
+        ? "unexpected argument %s. Write --option VALUE, and put quotes around a value with blanks"
+            .formatted(place)
+        : "unknown command " + shown + DidYouMean.question(word, subcommands, "");
   }
 
   private static String missing(List<ArgSpec> arguments) {

@@ -34,14 +34,20 @@ final class MainTest {
         "relay --listen            | --listen needs a value: --listen HOST:PORT",
         "relay --listen --tls off  | --listen needs a value: --listen HOST:PORT",
         "relay --tls off --tls off | --tls is given more than once",
-        "relay off                 | unexpected argument \"off\"",
+        "relay off                 | unexpected argument at position 2. Write --option VALUE, and"
+            + " put quotes around a value with blanks",
         "broker --ready 2          | unknown option \"--ready\"; did you mean --relay?",
+        "bridge --key k --lisen x  | unknown option at position 4",
+        "broker --key k --lisen x  | unknown option at position 4; did you mean --listen?",
         "pki --in x                | unknown option \"--in\"",
-        "pki x                     | unexpected argument \"x\"",
+        "pki x                     | unexpected argument at position 2. Write --option VALUE, and"
+            + " put quotes around a value with blanks",
         "relay --tls-key           | --tls-key needs a value: --tls-key FILE",
         "info-hash                 | missing: FILE",
-        "info-hash a b             | unexpected argument \"b\"",
-        "doctor now                | unexpected argument \"now\"",
+        "info-hash a b             | unexpected argument at position 3. Write --option VALUE, and"
+            + " put quotes around a value with blanks",
+        "doctor now                | unexpected argument at position 2. Write --option VALUE, and"
+            + " put quotes around a value with blanks",
         "version -v                | unknown option \"-v\""
       })
   void tellsWhatIsWrongWithTheCommandLine(String arguments, String problem) {

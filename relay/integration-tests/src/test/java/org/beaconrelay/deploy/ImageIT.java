@@ -68,7 +68,10 @@ final class ImageIT {
             .filter(line -> line.startsWith("beacon1_"))
             .findFirst()
             .orElseThrow();
-    podman.runContainer("broker", "broker", "--invite=" + invitation, "--listen=127.0.0.1:9002");
+    Path file = Files.writeString(folder.resolve("keys/invitation"), invitation);
+    Files.setAttribute(file, "unix:uid", 65532);
+    Files.setAttribute(file, "unix:mode", 0600);
+    podman.runContainer("broker", "broker", "--invite=@invitation", "--listen=127.0.0.1:9002");
     podman.await("broker", "\n(ready) ");
   }
 

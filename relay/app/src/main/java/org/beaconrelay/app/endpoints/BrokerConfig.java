@@ -78,7 +78,9 @@ record BrokerConfig(
   }
 
   private static @Nullable BrokerMembership membership(OptionValues values) {
-    Invitation invitation = values.read(BrokerOptions.INVITE, text -> invitation(text, values));
+    Invitation invitation =
+        values.read(
+            BrokerOptions.INVITE, text -> Invitation.parse(InvitationText.of(text, values)));
     Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
     if (invitation == null && values.isGiven(BrokerOptions.INVITE)) {
       return null;
@@ -94,20 +96,6 @@ record BrokerConfig(
       values.refuse(source, e.problem());
       return null;
     }
-  }
-
-  /// The other kinds are worth nothing to a reader of the process list: one is used up at the
-  /// start, and one needs a token.
-  private static Invitation invitation(String value, OptionValues values) throws PkiException {
-    Invitation invitation = Invitation.parse(InvitationText.of(value, values));
-    if (invitation.kind() == Invitation.Kind.REUSABLE
-        && values.isFlag(BrokerOptions.INVITE)
-        && InvitationText.fileOf(value) == null) {
-      throw new PkiException(
-          "every user of this host can read a reusable invitation in the process list. Put it into"
-              + " a private file and write --invite @FILE, or set the variable BEACON_INVITE");
-    }
-    return invitation;
   }
 
   /// Reads the token once now, so that a job with a wrong one fails at once.

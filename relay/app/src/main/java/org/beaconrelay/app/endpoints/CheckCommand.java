@@ -74,11 +74,6 @@ public final class CheckCommand implements Subcommand {
   }
 
   @Override
-  public boolean takesSecrets() {
-    return true;
-  }
-
-  @Override
   public int run(ParseResult arguments, Terminal terminal) {
     OptionValues values = OptionFlags.read(CheckOptions.ALL, arguments, terminal.environment());
     List<Path> files = packaged.meantBy(values);

@@ -40,15 +40,15 @@ public final class BrokerOptions {
           .help("Group of the Unix sockets. The broker's user must be a member.");
 
   public static final Option<String> INVITE =
-      ALL.add(IDENTITY, "invite", ValueType.of("TEXT", text -> text, _ -> "(hidden)").secret())
+      ALL.add(IDENTITY, "invite", ValueType.of("@FILE", text -> text, _ -> "(hidden)").secret())
           .help(
-              "Invitation from `beacon invite`, or `@FILE`. It provides the relay's address and a"
-                  + " certificate. A reusable one is refused on the command line, which other users"
-                  + " can read. Without `--identity`, the certificate is only in memory, so a"
-                  + " restart needs a reusable invitation.");
+              "File with the invitation from `beacon invite`. It provides the relay's address and a"
+                  + " certificate. Its text is refused on the command line, which other users can"
+                  + " read, but works in `BEACON_INVITE` and `--config`. Without `--identity`, the"
+                  + " certificate is only in memory, so a restart needs a reusable invitation.");
 
   public static final Option<Path> TOKEN_FILE =
-      ALL.add(IDENTITY, "token-file", StoreOptions.SECRET_FILE)
+      ALL.add(IDENTITY, "token-file", ValueType.SECRET_FILE)
           .help(
               "Token of this pod or CI job, for `beacon invite --login`. A file is read for each"
                   + " certificate, a pipe only once.");

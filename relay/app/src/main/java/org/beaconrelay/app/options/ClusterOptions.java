@@ -40,7 +40,7 @@ public final class ClusterOptions {
                   + " share. Reloaded when it changes.");
 
   public static final Option<Path> KEY =
-      ALL.add(REPLICAS, "cluster-key", ValueType.FILE)
+      ALL.add(REPLICAS, "cluster-key", ValueType.SECRET_FILE)
           .help("Key of `--cluster-cert`: PEM, unencrypted.");
 
   public static final Option<Path> CA =

@@ -76,7 +76,7 @@ public final class EndpointOptions {
                   + " changes.");
 
   public static final Option<List<Path>> KEY =
-      ALL.add(IDENTITY, "key", ValueType.FILE.column())
+      ALL.add(IDENTITY, "key", ValueType.SECRET_FILE.column())
           .help("Key of `--cert`: PEM, unencrypted; EC or RSA.");
 
   public static final Option<Boolean> SHOW_NAMES =

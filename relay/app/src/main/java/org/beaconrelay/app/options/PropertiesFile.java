@@ -15,8 +15,6 @@ import java.util.stream.Collectors;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.pki.TextEncoding;
 import org.beaconrelay.endpoint.text.IoProblems;
-import org.beaconrelay.endpoint.text.Quoted;
-import org.beaconrelay.endpoint.text.SecretText;
 import org.beaconrelay.endpoint.text.TypedText;
 
 /// Reads options from the file of `--config`.
@@ -52,10 +50,7 @@ final class PropertiesFile {
     try {
       Path path = OptionSet.CONFIG.type().parse(config.text());
       PropertiesFile file = new PropertiesFile(options, path, problems, warnings);
-      List<PropertiesText.Entry> entries = PropertiesText.read(file.text());
-      // Each line of a pasted key is a name here, and the last one can be too short to recognise.
-      boolean showsNames = entries.stream().noneMatch(entry -> SecretText.isIn(entry.key()));
-      entries.forEach(entry -> file.add(entry, showsNames));
+      PropertiesText.read(file.text()).forEach(file::add);
       return file.settings.entrySet().stream()
           .collect(Collectors.toMap(Map.Entry::getKey, each -> joined(each.getValue())));
     } catch (BadValueException e) {
@@ -95,12 +90,12 @@ final class PropertiesFile {
     return "";
   }
 
-  private void add(PropertiesText.Entry entry, boolean showsUnknownName) {
+  private void add(PropertiesText.Entry entry) {
     String key = key(entry.key());
     Option<?> option = options.find(Option::key, key);
-    String unknown = showsUnknownName ? Quoted.of(entry.key()) : "(not shown: it may be a secret)";
+    // An unknown key is not shown, because it can be a line of a secret.
     String place =
-        "file %s line %d key %s".formatted(path, entry.line(), option == null ? unknown : key);
+        "file %s line %d%s".formatted(path, entry.line(), option == null ? "" : " key " + key);
     if (option == null) {
       List<String> keys = options.own().stream().<String>map(Option::key).toList();
       problems.add(

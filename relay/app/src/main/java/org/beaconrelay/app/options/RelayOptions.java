@@ -80,7 +80,7 @@ public final class RelayOptions {
                   + " usage must include digitalSignature. Reloaded when it changes.");
 
   public static final Option<Path> TLS_KEY =
-      ALL.add(OUTER_TLS, "tls-key", ValueType.FILE)
+      ALL.add(OUTER_TLS, "tls-key", ValueType.SECRET_FILE)
           .help(
               "Key of `--tls-cert`: PEM, unencrypted; EC or RSA. Endpoints do not accept Ed25519.");
 

@@ -98,11 +98,6 @@ public abstract class ServiceCommand implements Subcommand {
   }
 
   @Override
-  public boolean takesSecrets() {
-    return options.all().stream().anyMatch(option -> option.type().isSecret());
-  }
-
-  @Override
   public int run(ParseResult arguments, Terminal terminal) {
     OptionValues values = OptionFlags.read(options, arguments, terminal.environment());
     boolean checkOnly = values.get(OptionSet.CHECK_CONFIG);

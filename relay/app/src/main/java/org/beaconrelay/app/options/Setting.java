@@ -1,5 +1,6 @@
 package org.beaconrelay.app.options;
 
+import java.io.File;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.endpoint.text.SecretText;
@@ -19,12 +20,14 @@ public record Setting(String text, String origin, String place) {
     return new Setting(part, origin, place);
   }
 
-  /// The start of a message about this value. It has no value that can contain a secret, nor a user
-  /// and password in front of an `@`, which may have been meant for another option.
+  /// The start of a message about this value. Of a secret option, it shows only the name of a file
+  /// that exists.
   String label(Option<?> option) {
-    if (option.type().label().equals(ValueType.FILE.label()) && SecretText.isIn(text)) {
-      return place + " (not shown: it looks like a secret. Give the name of a file, not its text)";
+    boolean isFile = option.type().label().equals(ValueType.FILE.label());
+    boolean isSecret = option.type().isSecret();
+    if (isFile && (isSecret ? !new File(text).exists() : SecretText.isIn(text))) {
+      return place + " (not shown, as it may be a secret in place of a file name)";
     }
-    return option.type().isSecret() ? place : place + " " + Quoted.withoutPassword(text);
+    return isSecret && !isFile ? place : place + " " + Quoted.withoutPassword(text);
   }
 }

@@ -3,7 +3,6 @@ package org.beaconrelay.app.options;
 import static org.beaconrelay.app.options.OptionGroup.STORE;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,14 +12,6 @@ import org.beaconrelay.app.values.ValueType;
 /// Where a bridge's identity is in OpenBao or Vault, and how to log in there.
 public final class StoreOptions {
   public static final OptionSet ALL = new OptionSet();
-
-  /// Somebody may give the token itself in place of its file.
-  static final ValueType<Path> SECRET_FILE =
-      ValueType.of(
-              "FILE",
-              ValueType.FILE::parse,
-              file -> Files.exists(file) ? file.toString() : "no-such-file")
-          .secret();
 
   public static final Option<URI> ADDRESS =
       ALL.add(STORE, "identity-store", StoreAddresses.URL)
@@ -37,7 +28,7 @@ public final class StoreOptions {
           .help("Folder of the identity in that mount.");
 
   public static final Option<Path> TOKEN_FILE =
-      ALL.add(STORE, "store-token-file", SECRET_FILE)
+      ALL.add(STORE, "store-token-file", ValueType.SECRET_FILE)
           .help(
               "Token for the store, which a bridge renews. A file is read for each request, so an"
                   + " agent can replace it. A pipe is read once.");
@@ -47,7 +38,7 @@ public final class StoreOptions {
           .help("Role to log in with, instead of a token. Needs `--store-jwt-file`.");
 
   public static final Option<Path> JWT_FILE =
-      ALL.add(STORE, "store-jwt-file", SECRET_FILE)
+      ALL.add(STORE, "store-jwt-file", ValueType.SECRET_FILE)
           .help("JWT for that role, such as a pod's token.");
 
   public static final Option<String> LOGIN =
@@ -63,13 +54,13 @@ public final class StoreOptions {
           .help("Name in the store's certificate, if not the host in `--identity-store`.");
 
   public static final Option<Path> CLIENT_CERT =
-      ALL.add(STORE, "store-client-cert", SECRET_FILE)
+      ALL.add(STORE, "store-client-cert", ValueType.SECRET_FILE)
           .help(
               "Client certificate (PEM) for the store and `--health-check`, read for each"
                   + " connection. Without it, `BAO_CLIENT_CERT` or `VAULT_CLIENT_CERT` applies.");
 
   public static final Option<Path> CLIENT_KEY =
-      ALL.add(STORE, "store-client-key", SECRET_FILE)
+      ALL.add(STORE, "store-client-key", ValueType.SECRET_FILE)
           .help("Private key (PEM) of `--store-client-cert`.");
 
   public static final Option<String> NAMESPACE =

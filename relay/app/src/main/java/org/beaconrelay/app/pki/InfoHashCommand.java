@@ -3,7 +3,6 @@ package org.beaconrelay.app.pki;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -13,7 +12,6 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.text.IoProblems;
-import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.protocol.InfoHash;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -31,16 +29,17 @@ import picocli.CommandLine.ParseResult;
       "    base64 -d | beacon info-hash -"
     })
 public final class InfoHashCommand implements Subcommand {
-  private static final String STANDARD_INPUT = "-";
+  private static final Path STANDARD_INPUT = Path.of("-");
 
   @Parameters(
       paramLabel = "FILE",
+      converter = PkiCommand.Directory.class,
       description = "Bridge CA certificate, PEM or DER. `-` reads standard input.")
-  private String file;
+  private Path file;
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    String name = file.equals(STANDARD_INPUT) ? "standard input" : file;
+    String name = file.equals(STANDARD_INPUT) ? "standard input" : file.toString();
     try {
       X509Certificate certificate = CertificateFile.parse(read(terminal));
       if (certificate.getBasicConstraints() < 0) {
@@ -53,8 +52,8 @@ public final class InfoHashCommand implements Subcommand {
       return ExitCode.OK;
     } catch (IOException e) {
       terminal.complain(name + ": " + IoProblems.text(e));
-    } catch (InvalidPathException | CertificateEncodingException e) {
-      terminal.complain(Quoted.of(name) + ": " + e.getMessage());
+    } catch (CertificateEncodingException e) {
+      terminal.complain(name + ": " + e.getMessage());
     } catch (PkiException e) {
       terminal.complain(name + ": " + e.problem());
     }
@@ -65,7 +64,7 @@ public final class InfoHashCommand implements Subcommand {
     if (file.equals(STANDARD_INPUT)) {
       return terminal.in().readNBytes(CertificateFile.MAX_BYTES + 1);
     }
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
+    try (InputStream in = Files.newInputStream(file)) {
       return in.readNBytes(CertificateFile.MAX_BYTES + 1);
     }
   }

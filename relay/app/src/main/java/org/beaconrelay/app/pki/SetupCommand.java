@@ -102,11 +102,6 @@ public final class SetupCommand implements Subcommand {
   }
 
   @Override
-  public boolean takesSecrets() {
-    return true; // the URL of a health check can have a token
-  }
-
-  @Override
   public int run(ParseResult arguments, Terminal terminal) {
     OptionValues values = StoreFlags.read(arguments, terminal);
     KvEngine store = StoreConfig.ofCommand(values);

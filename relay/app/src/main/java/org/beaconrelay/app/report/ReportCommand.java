@@ -1,7 +1,6 @@
 package org.beaconrelay.app.report;
 
 import java.io.IOException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -15,6 +14,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +64,7 @@ public final class ReportCommand implements Subcommand {
       index = "1..*",
       arity = "1..*",
       paramLabel = "FILE",
+      converter = FileNames.class,
       description =
           "Log file: the value of the relay's own `--connection-log`. Its rotated files are read"
               + " too. `-` reads standard input.")
@@ -87,6 +88,13 @@ public final class ReportCommand implements Subcommand {
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
+
+  static final class FileNames implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) throws BadValueException {
+      return ValueType.FILE.parse(text).toString();
+    }
+  }
 
   static final class Dates implements ITypeConverter<LocalDate> {
     @Override
@@ -150,8 +158,6 @@ public final class ReportCommand implements Subcommand {
       return NO_LOG.formatted(file);
     } catch (IOException e) {
       return file + ": " + IoProblems.text(e);
-    } catch (InvalidPathException _) {
-      return Quoted.of(file) + ": this is not a valid file name";
     } finally {
       parts.forEach(part -> warnOfInvalidLines(part, terminal));
     }

@@ -10,11 +10,6 @@ public interface Subcommand {
     return CommandSpec.forAnnotatedObject(this);
   }
 
-  /// Whether the command line can have a secret.
-  default boolean takesSecrets() {
-    return false;
-  }
-
   /// Runs it.
   ///
   /// @return an [ExitCode]

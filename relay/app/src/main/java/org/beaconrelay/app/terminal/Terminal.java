@@ -21,7 +21,7 @@ import org.beaconrelay.endpoint.text.SecretText;
 ///
 /// Text that is not from this program, such as names in certificates, is printed with the methods
 /// below. They escape control characters, which could change the terminal or forge a line. Messages
-/// also hide what looks like a secret.
+/// also hide secrets of a known form.
 ///
 /// @param environment the environment variables
 /// @param colour whether `out` is a terminal that shows colours

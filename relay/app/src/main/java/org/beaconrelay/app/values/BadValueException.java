@@ -1,6 +1,7 @@
 package org.beaconrelay.app.values;
 
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.SecretText;
 
 /// An invalid value of an option.
 public final class BadValueException extends Exception {
@@ -36,10 +37,14 @@ public final class BadValueException extends Exception {
     return String.valueOf(getMessage());
   }
 
-  /// The advice for a whole value as it was typed. In one with an `@`, a part can be a piece of a
-  /// password that has lost its `@`, and so is not recognised.
+  String adviceWithoutParts() {
+    return adviceWithoutParts;
+  }
+
+  /// The advice for a whole value as it was typed. A part of a secret has lost the form by which it
+  /// is recognised, such as the `@` behind a password.
   public String adviceFor(String typed) {
-    return typed.contains("@") ? adviceWithoutParts : advice();
+    return typed.contains("@") || SecretText.isIn(typed) ? adviceWithoutParts : advice();
   }
 
   BadValueException followedBy(String more) {

@@ -1,5 +1,6 @@
 package org.beaconrelay.app.values;
 
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import org.beaconrelay.endpoint.text.TypedText;
 /// @param label what the help calls it; empty for a switch; in brackets if it may be left out,
 ///   which means `on`
 /// @param isList whether there may be several values, separated by commas
-/// @param isSecret whether it can contain a secret, so that no message shows what was given
+/// @param isSecret whether the value or its file can be a secret, so that no message repeats it
 /// @param formatter writes a value in the form that the parser reads, without its secrets
 public record ValueType<T>(
     String label,
@@ -42,6 +43,12 @@ public record ValueType<T>(
 
   public static final ValueType<Path> FILE = of("FILE", ValueType::path, Path::toString);
 
+  /// Somebody may give the secret in place of its file, so only the name of a file that exists is
+  /// shown.
+  public static final ValueType<Path> SECRET_FILE =
+      of("FILE", ValueType::path, file -> Files.exists(file) ? file.toString() : "no-such-file")
+          .secret();
+
   public static <T> ValueType<T> of(String label, Parser<T> parser, Function<T, String> formatter) {
     return new ValueType<>(label, false, false, parser, formatter);
   }
@@ -51,8 +58,8 @@ public record ValueType<T>(
     if (text.matches("[\\p{Pi}\\p{Pf}„‚].*")) {
       throw new BadValueException("has typographic quotes: write \" or leave them out");
     }
-    // Messages name a path, and a URL can have a password.
-    if (text.matches("(?s)[\\w+.:-]+://.*")) {
+    // Messages name a path, and a URL can have a password, also without its scheme.
+    if (text.matches("(?s)[\\w+.:-]+://.*|[^/:]*+:.*@.*")) {
       throw new BadValueException("is a URL: write a path on this host");
     }
     try {
@@ -136,8 +143,7 @@ public record ValueType<T>(
             try {
               for (T value : parts.parse(typed)) {
                 if (!values.add(value)) {
-                  String shown = isSecret ? formatter.apply(value) : typed;
-                  throw new BadValueException(shown + TWICE, "it" + TWICE);
+                  throw new BadValueException(typed + TWICE, "it" + TWICE);
                 }
               }
             } catch (BadValueException e) {
@@ -195,7 +201,7 @@ public record ValueType<T>(
     try {
       return parser.parse(text);
     } catch (BadValueException e) {
-      throw new BadValueException(e.adviceFor(text));
+      throw new BadValueException(isSecret ? e.adviceWithoutParts() : e.adviceFor(text));
     }
   }
 

@@ -340,7 +340,6 @@ final class EndpointConfigTest {
         "--relay-tls       | tunnel    | write on or off",
         "--ca              | missing   | no such file",
         "--cert            | missing   | no such file",
-        "--key             | missing   | no such file",
         "--service         | 1:0       | write a port from 1 to 65535",
         "--pool            | 0         | out of range: 1 to 1000",
         "--service         | a=1:2,a=1:3 | several services need different names",

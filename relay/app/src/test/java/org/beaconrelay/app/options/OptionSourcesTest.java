@@ -169,9 +169,9 @@ final class OptionSourcesTest {
     String file = "file " + folder.resolve("relay.properties") + " line ";
     assertThat(problems.lines())
         .containsExactly(
-            file + "1 key \"max-wiat\": there is no such option; did you mean max-wait?",
-            file + "2 key \"qqq\": there is no such option; remove it",
-            file + "4 key \"LISEN\": there is no such option; did you mean listen?",
+            file + "1: there is no such option; did you mean max-wait?",
+            file + "2: there is no such option; remove it",
+            file + "4: there is no such option; did you mean listen?",
             file + "5 key config: a file cannot name another one: remove it");
     assertThat(problems.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
   }
@@ -239,7 +239,10 @@ final class OptionSourcesTest {
   @Test
   void refusesOptionsOfOtherCommandsInAFile() throws IOException {
     resolveFile("listen=127.0.0.1:0\nwait-timeout=1s");
-    assertThat(problems.lines()).singleElement().asString().contains("wait-timeout");
+    assertThat(problems.lines())
+        .singleElement()
+        .asString()
+        .contains("line 2: there is no such option");
   }
 
   @Test

@@ -107,8 +107,6 @@ final class InfoHashCommandTest {
     Path missing = folder.resolve("missing.pem");
     assertRefused(Outcome.of("info-hash", missing.toString()), missing + ": no such file");
     assertRefused(Outcome.of("info-hash", folder.toString()), folder + ": Is a directory");
-    assertThat(Outcome.of("info-hash", "a\0b").err())
-        .startsWith("beacon: \"a\\u{0}b\": ")
-        .hasLineCount(1);
+    assertThat(Outcome.of("info-hash", "a\0b").err()).startsWith("beacon: FILE \"a\\u{0}b\": ");
   }
 }

@@ -240,7 +240,8 @@ final class RelayTlsTest {
     assertThat(problems)
         .containsExactly(
             "flag --tls-cert \"%s\": is empty".formatted(folder.resolve("empty.pem")),
-            "flag --tls-key \"%s\": no such file".formatted(folder.resolve("missing.key")));
+            "flag --tls-key (not shown, as it may be a secret in place of a file name): no such"
+                + " file");
   }
 
   @Test

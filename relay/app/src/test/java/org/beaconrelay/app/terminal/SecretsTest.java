@@ -32,7 +32,7 @@ final class SecretsTest {
 
   private static void assertHidden(Outcome outcome) {
     assertThat(outcome.exitCode()).isNotEqualTo(ExitCode.OK);
-    assertThat(outcome.err()).startsWith("beacon: ").doesNotContain("hunter2");
+    assertThat(outcome.err()).startsWith("beacon: ").doesNotContain("hunter");
     assertThat(outcome.out()).doesNotContain("hunter2");
   }
 
@@ -62,6 +62,14 @@ final class SecretsTest {
         "relay --connection-log https://user:with --hunter2@host",
         "relay --connection-log https://user:with -hunter2:x@host",
         "relay --connection-log https://user:with -hunter2=x@host",
+        "relay --connection-log https://user:with --hunter2=x@host",
+        "relay --connection-log https://user:with --hunter2:x@host",
+        "bridge --proxy user:with --hunterTwo=x:host:3128",
+        "doctor --replicas http://user:hunter2 x@host:1",
+        "relay --config user:hunter2@host/relay.conf",
+        "relay --identity user:hunter2@host --check-config",
+        "info-hash user:hunter2@host",
+        "report transparency --from=2026-01-01 --to=2026-01-02 user:hunter2@host",
         "relay --check-config=user:hunter2@host",
         "setup --relay http://user:hunter2,x@host:1",
         "doctor --replicas http://user:hunter2,x@host:1",
@@ -119,14 +127,6 @@ final class SecretsTest {
   }
 
   @Test
-  void aHarmlessAtSignHidesNoOtherArgumentAndNoName() {
-    assertThat(Outcome.of("setup", "--service=a=b:1,c=unix:/d@e", "--relay", "a=b:1").err())
-        .contains("--relay \"a=b:1\"");
-    assertThat(Outcome.of("relay", "--tls.cert=/etc/beacon@eu").err()).contains("\"--tls.cert\"");
-    assertThat(Outcome.of("relay", "--identity /var/beacon@eu").err()).contains("\"--identity ");
-  }
-
-  @Test
   void aWrongPartOfAValueWithoutAPasswordIsShown() {
     assertThat(Outcome.of("relay", "--deny-from=10.0.0.0/8,ten/8").err())
         .contains("\"ten\" is not an IP address");
@@ -150,11 +150,37 @@ final class SecretsTest {
         "proxy=user:hunter2:host:3128",
         "poxy=user:hunter2@host:3128",
         "invite=hunter2",
+        "ca=http://user:hunter2 #x@host",
+        "hunter2",
         "beacon1_hunter2"
       })
   void inAFile(String line) throws Exception {
     Path file = Files.writeString(folder.resolve("broker.properties"), line);
     assertHidden(Outcome.of("broker", "--config", file.toString()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "broker --check-config --invite=",
+        "check --check-config --invite=",
+        "relay --tls=",
+        "info-hash "
+      })
+  void everyInvitationIsRefusedAsAnArgument(String start) throws Exception {
+    BridgeFolder bridge = BridgeFolder.openOrCreate(folder, InstantSource.system());
+    bridge.setRelay(Map.of("relay", "127.0.0.1:1"));
+    String once = bridge.invite("broker", new TreeSet<>(), false, Duration.ofHours(1)).toText();
+    for (String text :
+        List.of(once, once.replace("beacon1_", "beaconjoin1_"), once.replace("1_e", "1_\n>e"))) {
+      Outcome outcome = Outcome.of((start + text).split(" ", -1));
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.USAGE);
+      assertThat(outcome.err()).contains("--invite @FILE").doesNotContain(once.substring(20, 40));
+    }
+    Path file = Files.writeString(folder.resolve("beacon1_invitation"), once);
+    Outcome taken =
+        Outcome.of("broker", "--check-config", "--listen=127.0.0.1:0", "--invite=@" + file);
+    assertThat(taken.exitCode()).as(taken.err()).isZero();
   }
 
   @Test
@@ -164,7 +190,7 @@ final class SecretsTest {
     Outcome outcome = Outcome.of(variables, new byte[0], "bridge", "--check-config");
     assertHidden(outcome);
     assertThat(outcome.err())
-        .containsPattern("BEACON_KEY .*Give the name of a file")
+        .containsPattern("BEACON_KEY .*in place of a file name")
         .contains("BEACON_CERT \"/etc/brigde.pem\": ");
   }
 

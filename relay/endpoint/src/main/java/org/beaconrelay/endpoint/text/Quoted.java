@@ -5,6 +5,7 @@ package org.beaconrelay.endpoint.text;
 public final class Quoted {
   private static final int MAX_LENGTH = 200;
   private static final int MAX_MESSAGE_LENGTH = 1000;
+  private static final String CUT_LOGIN = "(?s)(?<=://)[^\\[/:]*+:\\d*+[^/,=].*";
 
   private Quoted() {}
 
@@ -18,10 +19,11 @@ public final class Quoted {
     return quoted.append(text.length() > MAX_LENGTH ? "…\"" : "\"").toString();
   }
 
-  /// A value that may be the URL of a proxy, without the user and password in front of the `@`.
+  /// A value that may be a URL, without the user and password in front of the `@`. If a comment has
+  /// cut off that `@`, they stand in the place of host and port.
   public static String withoutPassword(String text) {
     int at = text.lastIndexOf('@');
-    return of(at > 0 ? "***" + text.substring(at) : text);
+    return of(at > 0 ? "***" + text.substring(at) : text.replaceFirst(CUT_LOGIN, "***"));
   }
 
   /// A message that contains untrusted text, shortened.

@@ -2,9 +2,6 @@ package org.beaconrelay.endpoint.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Base64;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +20,7 @@ final class SecretTextTest {
         "http://:hunter2@proxy:3128",
         "-----BEGIN PRIVATE KEY-----\naaaaaaaaaaaaaaaa\nhunter2\n-----END PRIVATE KEY-----",
         "-----BEGIN EC PRIVATE KEY-----\\naaaaaaaaaaaaaaaa\\nhunter2",
+        "-----BEGIN CERTIFICATE-----\naaaaaaaaaaaaaaaa\nhunter2\n-----END CERTIFICATE-----",
         "-----BEGIN RSA PRIVATE KEY----- Proc-Type: 4,ENCRYPTED hunter2"
       })
   void hidesKnownFormsWhateverIsInThem(String secret) {
@@ -32,40 +30,14 @@ final class SecretTextTest {
     assertThat(Quoted.of(secret)).isEqualTo("(not shown: it looks like a secret)");
   }
 
-  @Test
-  void hidesEachLineOfAKey() {
-    Random random = new Random(1);
-    byte[] bytes = new byte[48];
-    for (int i = 0; i < 2_000; i++) {
-      random.nextBytes(bytes);
-      assertThat(SecretText.hide(Base64.getEncoder().encodeToString(bytes))).isEqualTo("***");
-    }
-  }
-
-  /// Its last line is too short to be told from a word.
-  @Test
-  void hidesTheEndOfAWrappedSecret() {
-    Random random = new Random(1);
-    for (int length = 96; length < 1_000; length += 3) {
-      byte[] bytes = new byte[length];
-      random.nextBytes(bytes);
-      String wrapped = Base64.getMimeEncoder().encodeToString(bytes);
-      assertThat(SecretText.hide(wrapped + ": no such file")).isEqualTo("***: no such file");
-    }
-  }
-
-  @Test
-  void aUuidIsASecretOnlyAsAWholeValue() {
-    String uuid = "6f1c0a52-93be-4d7a-8c15-2e7b90d4f3a6";
-    assertThat(SecretText.isIn(uuid)).isTrue();
-    assertThat(SecretText.isIn("/var/lib/kubelet/pods/" + uuid + "/tls.key")).isFalse();
-    assertThat(SecretText.hide("broker " + uuid + " is revoked")).contains(uuid);
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
         "/etc/beacon/relay.kye",
+        "Qm7xTf2LpW9cVr4KdZ8nYb3H",
+        "6f1c0a52-93be-4d7a-8c15-2e7b90d4f3a6",
+        "https://relay.example.com:443/path",
+        "http://[::1]:443,http://relay:443",
         "/tmp/tmp.Xy3kD9aBcD/certificates/relay.key",
         "/home/Jane/Downloads/MyCompanyRootCA2024/ServerKey.pem",
         "/var/run/secrets/kubernetes.io/serviceaccount/..2027_01_05_13_54_11.1234567890/token",
@@ -83,5 +55,8 @@ final class SecretTextTest {
       })
   void leavesOrdinaryTextAlone(String text) {
     assertThat(Quoted.of(text)).isEqualTo('"' + text + '"');
+    if (!text.contains("@")) {
+      assertThat(Quoted.withoutPassword(text)).isEqualTo(Quoted.of(text));
+    }
   }
 }

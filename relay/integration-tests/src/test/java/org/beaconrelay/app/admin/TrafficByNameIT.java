@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.LoopbackServer;
 import org.beaconrelay.app.fixtures.Metrics;
 import org.beaconrelay.app.fixtures.Outcome;
@@ -96,7 +97,10 @@ final class TrafficByNameIT {
     Outcome invitation =
         Outcome.of("invite", name, "--services=" + allowed, "--identity=" + folder.resolve("id"));
     processes
-        .command("broker", "--invite=" + invitation.out(), "--wait-timeout=2m")
+        .command(
+            "broker",
+            "--invite=" + InvitationFile.of(folder, invitation.out()),
+            "--wait-timeout=2m")
         .with(SERVICES.stream().map(to -> "--listen=" + at(name + to) + "=" + to).toList())
         .startReady("--admin=" + at(name));
   }

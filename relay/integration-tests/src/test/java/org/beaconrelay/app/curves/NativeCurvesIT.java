@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Programs;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,8 @@ final class NativeCurvesIT {
                     "--service=" + service.address(),
                     identity))) {
       bridge.awaitReady();
-      String invitation = "--invite=" + Outcome.of("invite", "app", identity).out();
+      String invitation =
+          "--invite=" + InvitationFile.of(folder, Outcome.of("invite", "app", identity).out());
       try (BeaconProcess broker =
               BeaconProcess.start(
                   logged, folder, List.of("broker", invitation, "--listen=127.0.0.1:0"));

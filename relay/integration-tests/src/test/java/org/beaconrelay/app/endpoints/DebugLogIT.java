@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.testing.StablePorts;
@@ -64,7 +65,9 @@ final class DebugLogIT {
   private BeaconProcess startBroker(String wanted, String... options) throws IOException {
     String invitation = Outcome.of("invite", "shop", "--services=app", identity()).out();
     String listen = "--listen=127.0.0.1:%d=%s".formatted(brokerPort, wanted);
-    return processes.command("broker", "--invite=" + invitation, listen).startReady(options);
+    return processes
+        .command("broker", "--invite=" + InvitationFile.of(folder, invitation), listen)
+        .startReady(options);
   }
 
   private Socket call() throws IOException {

@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.testing.Needs;
@@ -81,7 +82,7 @@ final class AccessLogIT {
     String invitation = Outcome.of("invite", name, "--services=app,down", identity()).out();
     int port = StablePorts.next();
     processes
-        .command("broker", "--invite=" + invitation)
+        .command("broker", "--invite=" + InvitationFile.of(folder, invitation))
         .launchedBy(launcher)
         .startReady("--listen=127.0.0.1:%d=%s".formatted(port, wanted));
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

@@ -19,6 +19,7 @@ import javax.net.ssl.SSLContext;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
 import org.beaconrelay.app.fixtures.EndpointFiles;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.RelayJar;
@@ -196,7 +197,7 @@ final class DnsOutageIT {
       String invitation = Outcome.of("invite", "shop", address, name, trust, token).out().strip();
       BeaconProcess broker =
           processes
-              .command("broker", "--invite=" + invitation, ofBroker)
+              .command("broker", "--invite=" + InvitationFile.of(folder, invitation), ofBroker)
               .launchedBy(launcher())
               .startReady("--listen=127.0.0.1:0");
       assertThat(call(broker)).isEqualTo(2);

@@ -18,6 +18,7 @@ import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
 import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.FaultAgent;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.RelayJar;
@@ -137,7 +138,10 @@ final class FailingThreadsIT {
       String invitation = Outcome.of("invite", "shop", address, token).out().strip();
       BeaconProcess broker =
           processes
-              .command("broker", "--invite=" + invitation, "--wait-timeout=2m")
+              .command(
+                  "broker",
+                  "--invite=" + InvitationFile.of(folder, invitation),
+                  "--wait-timeout=2m")
               .launchedBy(launcher("broker", OF_BROKER))
               .startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:0");
 

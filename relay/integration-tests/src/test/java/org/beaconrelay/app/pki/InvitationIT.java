@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Metrics;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
@@ -180,7 +181,9 @@ final class InvitationIT {
     InetSocketAddress db =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), StablePorts.next());
     String listen = "--listen=127.0.0.1:%d=db".formatted(db.getPort());
-    processes.command("broker", "--invite=" + invited.out().strip(), listen).startReady();
+    processes
+        .command("broker", "--invite=" + InvitationFile.of(folder, invited.out().strip()), listen)
+        .startReady();
 
     assertThat(ask(db)).isNotEqualTo("done");
     bridge.awaitErr("it may not use the service \"db\"");

@@ -84,12 +84,12 @@ final class PrivateInvitationIT {
   }
 
   @Test
-  void reusableTextIsRefusedOnlyOnTheCommandLine() {
+  void textIsRefusedOnlyOnTheCommandLine() {
     String text = Outcome.of("invite", "pods", "--reusable", identity).out().strip();
 
     for (Outcome refused :
         List.of(broker(Map.of(), "--invite=" + text), Outcome.of("check", "--invite", text))) {
-      assertThat(refused.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
       assertThat(refused.out() + refused.err())
           .containsIgnoringWhitespaces("--invite @FILE")
           .doesNotContain(text.substring(20, 40));
@@ -98,13 +98,6 @@ final class PrivateInvitationIT {
     assertThat(broker(Map.of(), "--invite=" + file).exitCode()).isZero();
     assertThat(broker(Map.of(), "--invite=" + file.substring(1)).exitCode()).isZero();
     assertThat(broker(Map.of("BEACON_INVITE", text), "--proxy=off").exitCode()).isZero();
-  }
-
-  @Test
-  void textForOneBrokerIsTaken() {
-    String text = Outcome.of("invite", "one", identity).out().strip();
-
-    assertThat(broker(Map.of(), "--invite=" + text).exitCode()).isZero();
   }
 
   private static Outcome broker(Map<String, String> environment, String option) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.RelayJar;
@@ -123,7 +124,7 @@ final class RelayChangeIT {
     BeaconProcess broker =
         brokerCommand
             .launchedBy(List.of("env", "RUNTIME_DIRECTORY=" + runtime))
-            .startReady("--invite=" + invite().toText());
+            .startReady("--invite=" + InvitationFile.of(folder, invite().toText()));
     awaitListed("current");
 
     addPin(WRONG_PIN);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.JoinSite;
 import org.beaconrelay.app.fixtures.Jwts;
 import org.beaconrelay.app.fixtures.Outcome;
@@ -117,7 +118,9 @@ final class CachingProxyIT {
     createRoleAndToken();
     startProxy(program, "");
     startBridge();
-    String invitation = "--invite=" + site.succeed("invite", "shop", "--login=shop/app").strip();
+    String invitation =
+        "--invite="
+            + InvitationFile.of(folder, site.succeed("invite", "shop", "--login=shop/app").strip());
     String token = "--token-file=" + folder.resolve("token");
     BeaconProcess broker = site.start(List.of("broker", invitation, token, "--listen=127.0.0.1:0"));
     try (Socket caller = CountingService.connect(broker.awaitReady().address())) {

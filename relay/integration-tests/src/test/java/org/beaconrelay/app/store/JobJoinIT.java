@@ -120,7 +120,7 @@ final class JobJoinIT {
         Outcome.of(
             "broker",
             "--listen=127.0.0.1:0",
-            "--invite=" + site.text("invitation"),
+            "--invite=@" + folder.resolve("invitation"),
             "--check-config");
     assertThat(withoutToken.err()).contains("add --token-file").doesNotContain("beaconjoin1_");
     Files.writeString(folder.resolve("invitation"), site.succeed("invite", "other", "--reusable"));

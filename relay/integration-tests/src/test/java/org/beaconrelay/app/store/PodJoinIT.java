@@ -29,6 +29,7 @@ import org.beaconrelay.app.fixtures.ApiServer;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CheckResult;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.JoinSite;
 import org.beaconrelay.app.fixtures.Jwts;
 import org.beaconrelay.app.fixtures.Outcome;
@@ -321,7 +322,9 @@ final class PodJoinIT {
     int port = StablePorts.next();
     site.start(
             List.of(
-                "broker", "--invite=" + invitation, "--listen=127.0.0.1:%d=count".formatted(port)))
+                "broker",
+                "--invite=" + InvitationFile.of(folder, invitation),
+                "--listen=127.0.0.1:%d=count".formatted(port)))
         .awaitReady();
     AtomicInteger denials = new AtomicInteger();
     AtomicBoolean isRevoked = new AtomicBoolean();

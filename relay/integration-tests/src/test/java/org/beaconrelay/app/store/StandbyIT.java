@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CheckResult;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.identity.directory.BridgeFolder;
@@ -74,7 +75,10 @@ final class StandbyIT {
   private BeaconProcess startBroker(String name) throws IOException {
     String invitation = succeed(STANDBY, "invite", name).out();
     return BeaconProcess.start(
-        List.of(), folder, List.of("broker", "--invite=" + invitation, "--listen=127.0.0.1:0"));
+        List.of(),
+        folder,
+        List.of(
+            "broker", "--invite=" + InvitationFile.of(folder, invitation), "--listen=127.0.0.1:0"));
   }
 
   @Test

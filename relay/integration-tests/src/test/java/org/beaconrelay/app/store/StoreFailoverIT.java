@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.ProjectFiles;
@@ -164,7 +165,10 @@ final class StoreFailoverIT {
   /// Waits until it has a tunnel to each bridge.
   private BeaconProcess startBroker(String name) throws Exception {
     BeaconProcess broker =
-        withHostsFile("broker", "--invite=" + command("invite", name), "--listen=127.0.0.1:0")
+        withHostsFile(
+                "broker",
+                "--invite=" + InvitationFile.of(folder, command("invite", name)),
+                "--listen=127.0.0.1:0")
             .startReady();
     for (int admin : adminPorts) {
       Patience.until(

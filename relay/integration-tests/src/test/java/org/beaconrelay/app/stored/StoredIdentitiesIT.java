@@ -211,7 +211,9 @@ final class StoredIdentitiesIT {
       assertThat(invited.exitCode()).as(invited.err()).isZero();
       BeaconProcess broker =
           site.broker()
-              .with("--invite=" + invited.out().strip(), "--identity=" + site.file("new"))
+              .with(
+                  "--invite=@" + Files.writeString(site.file("new.invitation"), invited.out()),
+                  "--identity=" + site.file("new"))
               .start("--relay=replica.test:" + StoredSite.RELAY_PORT);
       assertThat(serves(broker)).as(broker.err()).isTrue();
     }

@@ -177,7 +177,7 @@ final class CheckIT {
   @Test
   void configuration() throws Exception {
     check(invitation, "--relay-tls=maybe").assertFails(CONFIGURATION, "configuration", "relay-tls");
-    check(invitation, "--relay=" + textOf(invitation))
+    check(invitation, "--relay=" + textOf(invitation).replace("1_eJ", "1_"))
         .assertFails(CONFIGURATION, "configuration", "looks like a secret");
     check(invitation, "--service=" + plain.address())
         .assertFails(CONFIGURATION, "configuration", "--as broker");
