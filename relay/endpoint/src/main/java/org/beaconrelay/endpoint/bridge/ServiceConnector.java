@@ -80,6 +80,17 @@ final class ServiceConnector {
     boolean _ = left.await(atMost.toMillis(), TimeUnit.MILLISECONDS); // slow ones keep their state
   }
 
+  /// See [BridgeCommands#hasAddress].
+  boolean hasAddress(String name) {
+    return requireNonNull(services.get(name)).hasAddress();
+  }
+
+  /// See [BridgeCommands#lookUp].
+  void lookUp(String name, Consumer<Boolean> result) {
+    ServiceDialler service = requireNonNull(services.get(name));
+    Thread.ofVirtual().name("beacon-bridge-connect").start(() -> result.accept(service.lookUp()));
+  }
+
   /// See [BridgeCommands#connect].
   void connect(String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalLeg> result) {
     ServiceDialler service = requireNonNull(services.get(name));

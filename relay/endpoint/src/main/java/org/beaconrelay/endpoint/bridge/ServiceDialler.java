@@ -39,9 +39,6 @@ final class ServiceDialler {
   /// How long a successful connection proves that a service on this host can be reached.
   private static final Duration LOOK_INTERVAL = Duration.ofMinutes(1);
 
-  /// The same on another host, where a firewall may log each test.
-  private static final Duration CONNECT_INTERVAL = Duration.ofHours(1);
-
   /// How long brokers avoid a service that is not tested, after a caller has not reached it.
   private static final Duration AVOID_TIME = Duration.ofSeconds(30);
 
@@ -127,6 +124,25 @@ final class ServiceDialler {
         && !HostNames.isKnown(target.host());
   }
 
+  /// See [HostNames#expectUse].
+  boolean hasAddress() {
+    return !(service.address() instanceof ServiceAddress.Tcp(HostPort target))
+        || HostNames.expectUse(target.host());
+  }
+
+  /// Blocks while it resolves the name. A failure counts like that of a connection.
+  ///
+  /// @return whether the service has an address
+  boolean lookUp() {
+    try {
+      List<SocketAddress> _ = addresses();
+      return true;
+    } catch (IOException e) {
+      fail(e);
+      return false;
+    }
+  }
+
   PeerStatus status() {
     PeerStatus connects = reachability.status();
     Reachability checked = health;
@@ -145,7 +161,8 @@ final class ServiceDialler {
           queues.computeIfAbsent(loop, _ -> new ConnectQueue<>(loop, CONNECT_TIMEOUT_MS));
       loop.execute(() -> queue.connect(addresses, course(loop, isTest, result)));
     } catch (IOException e) {
-      loop.execute(() -> fail(e, result));
+      fail(e);
+      loop.execute(() -> result.accept(null));
     }
   }
 
@@ -194,7 +211,8 @@ final class ServiceDialler {
 
       @Override
       public void onFailure(SocketAddress address, IOException problem, boolean isLast) {
-        fail(problem, result);
+        fail(problem);
+        result.accept(null);
       }
     };
   }
@@ -204,11 +222,10 @@ final class ServiceDialler {
     open.resetAll();
   }
 
-  private void fail(Throwable problem, Consumer<@Nullable PlainSocket> result) {
+  private void fail(Throwable problem) {
     failedNs = clockNs.getAsLong();
     reachability.onFailure(ErrorText.of(problem));
     report(false);
-    result.accept(null);
   }
 
   // ---- checks
@@ -216,8 +233,8 @@ final class ServiceDialler {
   /// Finds out whether the service can be reached, unless its callers have shown that. Call it
   /// regularly. Blocks while it resolves the name.
   ///
-  /// The service notices nothing, unless it has a Unix socket that was lost or is not found on this
-  /// host. It then sees a connection that is closed at once.
+  /// It never connects again to a service that works, because some networks turn each test into a
+  /// whole connection.
   void check(IoLoop loop) {
     reachability.reportNews();
     State state = reachability.status().state();
@@ -229,7 +246,7 @@ final class ServiceDialler {
     if (isFoundHere()) {
       return;
     }
-    if (state != State.CONNECTED || wasHere || age.compareTo(CONNECT_INTERVAL) >= 0) {
+    if (state != State.CONNECTED || wasHere) {
       tryConnection(loop, () -> {});
     }
   }
@@ -259,10 +276,7 @@ final class ServiceDialler {
   /// Without a test, only a caller can show that the service is back. So it has to get callers
   /// again.
   private void assumeReachable() {
-    try {
-      List<SocketAddress> _ = addresses();
-    } catch (IOException e) {
-      fail(e, _ -> {});
+    if (!lookUp()) {
       return;
     }
     State state = reachability.status().state();

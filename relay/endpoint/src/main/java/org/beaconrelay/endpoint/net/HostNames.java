@@ -26,7 +26,7 @@ public final class HostNames {
   private static final List<InetAddress> LOOPBACK =
       List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
 
-  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(5);
+  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(2);
 
   /// getaddrinfo(3) would block the carrier of a virtual thread, and a small host has only one. One
   /// thread stays, so that callers are still served when the process may start no more.
@@ -62,6 +62,13 @@ public final class HostNames {
   /// Whether [#resolve] is known to need no DNS lookup for this host.
   public static boolean isKnown(String host) {
     return host.equalsIgnoreCase("localhost") || isAddress(host);
+  }
+
+  /// Tells that a caller needs this host. Does not block.
+  ///
+  /// @return whether [#resolve] would wait for at most a second
+  public static boolean expectUse(String host) {
+    return isKnown(host) || cache().expectUse(host);
   }
 
   private static boolean isAddress(String host) {

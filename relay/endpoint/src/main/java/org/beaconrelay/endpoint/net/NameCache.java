@@ -18,11 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Looks up names, and remembers the last answer for each (decision 49). All failures count alike:
 /// getaddrinfo(3) cannot tell a removed name from an outage of DNS.
 ///
-/// | | [#resolve] | [#resolveOrLast] |
-/// |---|---|---|
-/// | waits for the lookup | until it ends | a second, if the name has had an answer |
-/// | does not wait if the last one was slow | and has succeeded within 30 s | and the name has had an answer |
-/// | after a failure | throws | returns the last answer |
+/// A lookup holds a thread up for at most a second if the last answer can serve instead. For
+/// [#resolveOrLast], any answer can. For [#resolve], it must be recent, with no failure since.
 ///
 /// **Thread:** any. **Owns:** at most one thread for each name, while its lookup runs.
 final class NameCache {
@@ -31,8 +28,8 @@ final class NameCache {
 
   static final Duration SLOW_TIME = Duration.ofSeconds(1);
 
-  /// For so long, the answer of a slow lookup serves while the next one runs.
-  static final Duration SLOW_ANSWER_TIME = Duration.ofSeconds(30);
+  /// For so long, an answer serves while the next lookup is slow.
+  static final Duration RECENT_TIME = Duration.ofSeconds(30);
 
   /// A name that nothing asks for is looked up this often, so that an outage finds a recent answer.
   static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
@@ -52,14 +49,19 @@ final class NameCache {
     /// Why the last lookup has failed; null if it has not.
     @Nullable String error;
 
+    /// Whether the last lookup has succeeded, and [#refresh] has kept repeating it.
+    boolean isCurrent;
+
     boolean wasSlow;
     @Nullable CountDownLatch running;
     long begunNs;
     long endedNs;
     long askedNs;
+    long inUseUntilNs;
 
-    Name(String host) {
+    Name(String host, long nowNs) {
       this.host = host;
+      this.inUseUntilNs = nowNs;
     }
   }
 
@@ -92,19 +94,34 @@ final class NameCache {
     return ask(host, true);
   }
 
+  /// Lets [#refresh] repeat the lookup for a while. Otherwise, where "no such name" takes over a
+  /// second, the next caller would get the address of a name that was removed long before.
+  ///
+  /// @return whether [#resolve] would wait for at most a second
+  synchronized boolean expectUse(String host) {
+    Name name = nameOf(host);
+    name.inUseUntilNs = clockNs.getAsLong() + RECENT_TIME.toNanos();
+    return hasRecentAnswer(name);
+  }
+
+  private Name nameOf(String host) {
+    return names.computeIfAbsent(host, _ -> new Name(host, clockNs.getAsLong()));
+  }
+
   private List<InetAddress> ask(String host, boolean acceptsLast) throws UnknownHostException {
     Name name;
     CountDownLatch running;
     Duration wait;
     synchronized (this) {
-      boolean isNew = !names.containsKey(host);
-      name = names.computeIfAbsent(host, Name::new);
+      name = nameOf(host);
+      boolean isNew = name.lastAnswer.isEmpty() && name.error == null;
       name.askedNs = clockNs.getAsLong();
       if (isNew || hasPassed(FRESH_TIME, name.endedNs)) {
         begin(name);
       }
       running = name.running;
-      wait = waitFor(name, acceptsLast);
+      boolean canGoOn = acceptsLast ? !name.lastAnswer.isEmpty() : hasRecentAnswer(name);
+      wait = canGoOn ? SLOW_TIME.minus(since(name.begunNs)) : Waits.FOREVER;
     }
     if (running != null) {
       Waits.uninterruptibly(running, wait);
@@ -117,14 +134,8 @@ final class NameCache {
     }
   }
 
-  /// After a slow lookup, the next one is probably slow too. The resolver has its own timeouts.
-  private Duration waitFor(Name name, boolean acceptsLast) {
-    if (acceptsLast && !name.lastAnswer.isEmpty()) {
-      return name.wasSlow ? Duration.ZERO : SLOW_TIME.minus(since(name.begunNs));
-    }
-    return name.wasSlow && name.error == null && !hasPassed(SLOW_ANSWER_TIME, name.endedNs)
-        ? Duration.ZERO
-        : Waits.FOREVER;
+  private boolean hasRecentAnswer(Name name) {
+    return name.isCurrent && !hasPassed(RECENT_TIME, name.endedNs);
   }
 
   // ---- lookups
@@ -161,16 +172,22 @@ final class NameCache {
     name.error = error;
     name.endedNs = clockNs.getAsLong();
     name.wasSlow = hasPassed(SLOW_TIME, name.begunNs);
+    name.isCurrent = error == null;
     if (error == null) {
       name.lastAnswer = answer;
     }
     report();
   }
 
-  /// Looks up the names that are old or in trouble. Call it every few seconds; it does not block.
+  /// Looks up the names that are in use, in trouble or old. Call it every few seconds; it does not
+  /// block.
   synchronized void refresh() {
     for (Name name : names.values()) {
-      if (isInTrouble(name) || hasPassed(REFRESH_INTERVAL, name.endedNs)) {
+      boolean isWatched = !hasPassed(Duration.ZERO, name.inUseUntilNs) || isInTrouble(name);
+      name.isCurrent &= isWatched;
+      if (isWatched
+          ? hasPassed(FRESH_TIME, name.endedNs)
+          : hasPassed(REFRESH_INTERVAL, name.endedNs)) {
         begin(name);
       }
     }

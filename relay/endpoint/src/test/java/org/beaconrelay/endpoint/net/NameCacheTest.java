@@ -153,10 +153,39 @@ final class NameCacheTest {
   }
 
   @Test
-  void aCallerWaitsForALookupHoweverLongItTakes() throws UnknownHostException {
+  void aLostQueryHoldsCallersUpForASecond() throws UnknownHostException {
+    hang();
+    for (int i = 0; i < 5; i++) {
+      assertThat(after(NameCache.FRESH_TIME)).containsExactly(OLD);
+    }
+    assertThat(hanging).hasSize(1);
+  }
+
+  @Test
+  void aCallerWithoutARecentAnswerWaitsHoweverLongItTakes() throws UnknownHostException {
     dns = answering(NEW);
     answerWhoWaits(Duration.ofMinutes(1));
-    assertThat(after(NameCache.FRESH_TIME)).containsExactly(NEW);
+    assertThat(after(NameCache.RECENT_TIME)).containsExactly(NEW);
+  }
+
+  @Test
+  void aRemovedNameIsNoticedBetweenTwoCallers() {
+    assertThat(cache.expectUse("db")).isTrue();
+    refreshAfter(Duration.ofSeconds(2));
+    assertThat(cache.expectUse("db")).isTrue();
+    dns = FAILING;
+    refreshAfter(Duration.ofSeconds(20));
+    assertThat(cache.expectUse("db")).isFalse();
+  }
+
+  @Test
+  void withoutCallersTheLookupsEndAndTheirLastAnswerServesNobody() {
+    cache.expectUse("db");
+    refreshAfter(NameCache.RECENT_TIME.minusSeconds(1));
+    threads = hanging::add;
+    refreshAfter(Duration.ofSeconds(2));
+    assertThat(hanging).isEmpty();
+    assertThat(cache.expectUse("db")).isFalse();
   }
 
   @Test
@@ -165,7 +194,7 @@ final class NameCacheTest {
     after(NameCache.FRESH_TIME);
     dns = answering(NEW);
     answerWhoWaits(DEAD_SERVER_TIME);
-    assertThat(after(NameCache.SLOW_ANSWER_TIME)).containsExactly(NEW);
+    assertThat(after(NameCache.RECENT_TIME)).containsExactly(NEW);
   }
 
   @Test
@@ -181,7 +210,7 @@ final class NameCacheTest {
   void slowButWorkingDnsDelaysOnlyTheFirstCaller() throws UnknownHostException {
     dns = slow(answering(OLD));
     assertThat(after(NameCache.FRESH_TIME)).containsExactly(OLD);
-    threads = hanging::add; // a caller that waited would never return
+    hang(); // a caller that waited would never return
     for (int lookups = 1; lookups <= 600; lookups++) {
       refreshAfter(Duration.ofSeconds(5));
       if (lookups % 20 == 0) {

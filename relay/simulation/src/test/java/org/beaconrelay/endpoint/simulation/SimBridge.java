@@ -73,6 +73,12 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   /// How long a connection to the service takes.
   long connectUs = 100;
 
+  /// Whether a caller has to wait for the lookup of the service's name.
+  boolean lacksAddress;
+
+  /// The lookups that wait for a test to answer them.
+  final List<Consumer<Boolean>> lookups = new ArrayList<>();
+
   SimBridge(World world, String name, SimCertificate certificate) {
     super(world, name, certificate);
     this.service = settings.service;
@@ -162,6 +168,16 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     } else {
       guest.onAllowed("", offer.limitedTo(allowedServices));
     }
+  }
+
+  @Override
+  public boolean hasAddress(String service) {
+    return !lacksAddress;
+  }
+
+  @Override
+  public void lookUp(String service, Consumer<Boolean> result) {
+    lookups.add(result);
   }
 
   @Override

@@ -35,6 +35,14 @@ public interface BridgeCommands {
   /// @param answer gets it on any thread; empty if the rules cannot be read
   void askForRevision(Consumer<OptionalLong> answer);
 
+  /// Whether DNS can hold up a new connection to this service for at most a second.
+  boolean hasAddress(String service);
+
+  /// Waits for the address of a service.
+  ///
+  /// @param result gets on any thread whether there is one
+  void lookUp(String service, Consumer<Boolean> result);
+
   /// Connects to a service.
   ///
   /// @param service a name in the bridge's [ServiceOffer]

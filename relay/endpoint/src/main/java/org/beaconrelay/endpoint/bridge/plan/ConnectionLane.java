@@ -33,6 +33,7 @@ final class ConnectionLane {
     private final Member member;
     long number;
     long queuedMs;
+    long lookupNs;
 
     /// When it may next displace a connection of another broker.
     long displacesMs;
@@ -83,6 +84,9 @@ final class ConnectionLane {
   /// Has the service of each connection, so that most checks of access need not look at them.
   final Set<String> services = new HashSet<>();
 
+  /// The requests that wait for DNS. They neither have room nor queue for it.
+  final Set<Guest.Request> resolving = new LinkedHashSet<>();
+
   private final Map<Object, Mark> marks = new HashMap<>();
 
   /// The members with open connections. Sorted, because there can be thousands.
@@ -100,7 +104,7 @@ final class ConnectionLane {
   private boolean hasChosenOldest;
 
   boolean isEmpty() {
-    return marks.isEmpty();
+    return marks.isEmpty() && resolving.isEmpty();
   }
 
   private Member memberWith(List<Object> wanted) {

@@ -104,11 +104,43 @@ final class ConnectionQueue {
 
   /// @param request its broker has access
   void add(Guest.Request request, long nowMs) {
-    BrokerQuota broker = request.guest().quota();
-    ConnectionLane lane = lanes.computeIfAbsent(broker, _ -> new ConnectionLane());
-    Entry entry = new Entry(request, lane);
+    ConnectionLane lane = lanes.computeIfAbsent(request.guest().quota(), _ -> new ConnectionLane());
     lane.services.add(request.service());
-    if (hasRoomFor(broker)) {
+    if (calls.hasAddress(request.service())) {
+      place(new Entry(request, lane), nowMs);
+    } else if (lane.resolving.size() < limit + BrokerQuota.MAX_QUEUED) {
+      lookUp(request, lane);
+    } else {
+      calls.refuse(request, Refusal.UNREACHABLE);
+    }
+  }
+
+  /// Silent DNS can take half a minute. With room, these requests would fill the bridge meanwhile.
+  private void lookUp(Guest.Request request, ConnectionLane lane) {
+    long beganNs = loop.turnNs();
+    lane.resolving.add(request);
+    calls.lookUp(
+        request.service(),
+        isFound ->
+            askIfAwaited(
+                request,
+                isAwaited -> {
+                  if (!lane.resolving.remove(request) || isClosed) {
+                    return;
+                  }
+                  if (!isFound) {
+                    calls.refuse(request, Refusal.UNREACHABLE);
+                  } else if (isAwaited && calls.checkAccess(request)) {
+                    Entry entry = new Entry(request, lane);
+                    entry.lookupNs = loop.turnNs() - beganNs;
+                    place(entry, loop.nowMs());
+                  }
+                }));
+  }
+
+  private void place(Entry entry, long nowMs) {
+    Guest.Request request = entry.request;
+    if (hasRoomFor(request.guest().quota())) {
       enter(entry);
       connect(entry);
     } else if (!request.answer().mayWait()) {
@@ -324,6 +356,12 @@ final class ConnectionQueue {
     }
     events.onProblem(
         "%s has lost a service, and with it the connections to that service".formatted(guest));
+    for (Guest.Request request : List.copyOf(lane.resolving)) {
+      if (!allowed.contains(request.service())) {
+        lane.resolving.remove(request);
+        calls.refuse(request, Refusal.NOT_ALLOWED);
+      }
+    }
     for (Entry waiter : lane.waiting()) {
       if (!allowed.contains(waiter.request.service())) {
         calls.refuse(take(waiter).request, Refusal.NOT_ALLOWED);
@@ -391,6 +429,7 @@ final class ConnectionQueue {
     }
     calls.connect(
         entry.request,
+        entry.lookupNs,
         leg -> {
           entry.leg = leg;
           resetIfForbidden(entry);

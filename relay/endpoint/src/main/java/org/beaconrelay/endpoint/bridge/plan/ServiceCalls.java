@@ -1,5 +1,11 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -15,6 +21,9 @@ final class ServiceCalls {
   private final Events events;
   private final AccessListener listener;
 
+  /// By service, what waits for its one lookup.
+  private final Map<String, List<Consumer<Boolean>>> lookups = new HashMap<>();
+
   ServiceCalls(Loop loop, BridgeCommands commands, Events events, AccessListener listener) {
     this.loop = loop;
     this.commands = commands;
@@ -22,11 +31,31 @@ final class ServiceCalls {
     this.listener = listener;
   }
 
+  /// See [BridgeCommands#hasAddress].
+  boolean hasAddress(String service) {
+    return commands.hasAddress(service);
+  }
+
+  /// @param result gets whether the service has an address
+  void lookUp(String service, Consumer<Boolean> result) {
+    List<Consumer<Boolean>> waiting = lookups.computeIfAbsent(service, _ -> new ArrayList<>());
+    waiting.add(result);
+    if (waiting.size() == 1) {
+      commands.lookUp(service, isFound -> loop.execute(() -> endLookup(service, isFound)));
+    }
+  }
+
+  private void endLookup(String service, boolean isFound) {
+    requireNonNull(lookups.remove(service)).forEach(result -> result.accept(isFound));
+  }
+
+  /// @param lookupNs how long the request has waited in [#lookUp]
   /// @param onConnected gets the socket to the service
   /// @param onEnd runs when the attempt has failed, or that socket is closed
-  void connect(Guest.Request request, Consumer<LocalLeg> onConnected, Runnable onEnd) {
+  void connect(
+      Guest.Request request, long lookupNs, Consumer<LocalLeg> onConnected, Runnable onEnd) {
     String service = request.service();
-    long beganNs = loop.turnNs();
+    long beganNs = loop.turnNs() - lookupNs;
     commands.connect(
         service,
         request.open(),
