@@ -11,10 +11,10 @@ x-beacon: &beacon
   mem_limit: 512m
   stop_grace_period: 40s # more than --drain-timeout
   healthcheck:
-    test: [CMD, beacon, check]
+    test: [CMD, beacon, status] # `beacon check` would connect to the service each time
     start_period: 1m
 
-# Options are variables, so that `beacon check` and `beacon invite` find them too.
+# Options are variables, so that `beacon status`, `check` and `invite` find them too.
 x-options: &options
   BEACON_IDENTITY: /var/lib/beacon/identity
   BEACON_ADMIN: 127.0.0.1:9443
@@ -28,9 +28,6 @@ services:
       BEACON_LISTEN: 0.0.0.0:8443
     volumes: [relay:/var/lib/beacon]
     ports: ["127.0.0.1:8443:8443"] # for the broker
-    healthcheck:
-      test: [CMD, beacon, status] # a relay has no path to check
-      start_period: 1m
 
   bridge:
     <<: *beacon

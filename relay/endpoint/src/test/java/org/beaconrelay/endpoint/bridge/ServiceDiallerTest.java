@@ -195,12 +195,12 @@ final class ServiceDiallerTest {
   /// The kernel knows only the real name of the socket, so the dialler does not find the service
   /// here, like one on another host.
   @Test
-  void aServiceElsewhereSeesAtMostOneConnectionAnHour() throws Exception {
+  void aServiceElsewhereIsTestedOnlyAtTheStart() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("socket"));
     try (ServerSocketChannel _ = startService(folder.resolve("socket"))) {
       checkForADay(dialler(link, true));
-      Patience.until(PATIENCE, "it is checked", () -> accepted.get() > 1);
-      assertThat(accepted.get()).isLessThanOrEqualTo(25);
+      Patience.until(PATIENCE, "it is checked", () -> accepted.get() > 0);
+      assertThat(accepted).hasValue(1);
     }
   }
 
