@@ -3,6 +3,7 @@ package org.beaconrelay.app.endpoints;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
+import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Reloader;
@@ -128,10 +130,13 @@ final class EndpointProcess implements EndpointObserver {
     if (file != null) {
       reloader.watchOptions(file.path(), () -> file.requireApplied(role));
     }
-    reloader.start(
-        keeper == null
-            ? List.of(CertificateRenewal.watch(config, endpoint, terminal))
-            : keeper.watches(terminal));
+    List<FileWatch> watches =
+        new ArrayList<>(
+            keeper == null
+                ? List.of(CertificateRenewal.watch(config, endpoint, terminal))
+                : keeper.watches(terminal));
+    watches.addAll(OtherFiles.watches(config.values(), config.trust(), terminal::warn));
+    reloader.start(watches);
     try {
       Predecessor earlier = takeOver.earlier();
       if (earlier != null) {

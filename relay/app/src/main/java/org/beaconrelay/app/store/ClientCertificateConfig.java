@@ -51,6 +51,25 @@ public final class ClientCertificateConfig {
         || StoreShell.variable("CLIENT_CERT", values.environment()) != null;
   }
 
+  /// The files that [#read] would use.
+  public static List<Path> files(OptionValues values) {
+    if (!hasTlsServer(values)) {
+      return List.of();
+    }
+    if (OPTIONS.stream().anyMatch(values::isGiven)) {
+      return OPTIONS.stream().flatMap(option -> Stream.ofNullable(values.find(option))).toList();
+    }
+    Map<String, String> shell = values.environment();
+    try {
+      return Stream.of("CLIENT_CERT", "CLIENT_KEY")
+          .flatMap(name -> Stream.ofNullable(StoreShell.variable(name, shell)))
+          .map(variable -> Path.of(shell.getOrDefault(variable, "")))
+          .toList();
+    } catch (InvalidPathException _) {
+      return List.of(); // the start has warned of it
+    }
+  }
+
   private static boolean hasTlsServer(OptionValues values) {
     return Stream.concat(
             Stream.ofNullable(values.find(StoreOptions.ADDRESS)),

@@ -67,6 +67,12 @@ public final class StoreConfig {
     return engine(values, new StoreLogin.Token(token), own, COMMAND_TIMEOUT);
   }
 
+  /// Whether the store's certificate needs a CA of the host.
+  public static boolean usesHostCas(OptionValues values) {
+    URI address = values.find(StoreOptions.ADDRESS);
+    return address != null && !isPlain(address) && !values.isGiven(StoreOptions.CA);
+  }
+
   private static boolean hasStore(OptionValues values) {
     values.show(StoreOptions.CA, "host"); // until a file is read
     if (!values.isGiven(StoreOptions.ADDRESS)) {

@@ -46,6 +46,15 @@ public final class FileWatch {
     this.reporter = reporter;
   }
 
+  /// For files that are read for each use. The [Reloader] only checks that a change can arrive.
+  public static FileWatch ofReadForEachUse(List<Path> files) {
+    return new FileWatch(files, () -> {}, _ -> {});
+  }
+
+  List<Path> files() {
+    return files;
+  }
+
   /// Checks the files once. Reads changed files only when they are the same in two checks, because
   /// two files cannot be replaced at the same moment.
   public void look() {

@@ -39,6 +39,7 @@ public final class Reloader {
 
   private final Notifier notifier;
   private final Terminal terminal;
+  private final ReplacedMounts mounts;
   private volatile List<FileWatch> watches = List.of();
   private volatile @Nullable FileWatch options;
   private volatile Task task = () -> "";
@@ -48,6 +49,7 @@ public final class Reloader {
   public Reloader(Notifier notifier, Terminal terminal) {
     this.notifier = notifier;
     this.terminal = terminal;
+    this.mounts = new ReplacedMounts(terminal::warn);
   }
 
   /// Watches the file of `--config` too. Call it before [#start].
@@ -98,6 +100,9 @@ public final class Reloader {
     if (watches.stream().anyMatch(watch -> !watch.problem().isEmpty())) {
       problems.add(UNUSABLE_FILE);
     }
+    if (mounts.isAny()) {
+      problems.add(ReplacedMounts.NOT_APPLIED);
+    }
     return problems;
   }
 
@@ -116,6 +121,10 @@ public final class Reloader {
     return all;
   }
 
+  private List<Path> files() {
+    return all().stream().flatMap(watch -> watch.files().stream()).toList();
+  }
+
   private void run() {
     // Java opens a jar when it first looks there, and never tries again. Later, descriptors can be
     // used up, or an upgrade can have replaced the file.
@@ -125,6 +134,7 @@ public final class Reloader {
         if (Hangup.await(INTERVAL)) {
           readAll();
         } else {
+          mounts.look(files());
           all().forEach(FileWatch::look);
         }
       }
@@ -140,6 +150,7 @@ public final class Reloader {
         all.isEmpty()
             ? "SIGHUP: there are no files to read again"
             : "SIGHUP: reading the files again");
+    mounts.report(files());
     all.forEach(FileWatch::read);
     String undone = task.run();
     if (!undone.isEmpty()) {

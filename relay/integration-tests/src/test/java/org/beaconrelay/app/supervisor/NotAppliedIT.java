@@ -1,6 +1,7 @@
 package org.beaconrelay.app.supervisor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.beaconrelay.app.fixtures.Metrics;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.ReloadScript;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestPair;
@@ -161,6 +163,62 @@ final class NotAppliedIT {
     Files.writeString(list, "cd".repeat(32));
     assertReloads(relay);
     relay.awaitErr("the list has changed");
+  }
+
+  /// Mounts each of these files of the folder `host` at its name in [#folder], as `docker run -v`.
+  private List<String> withMounted(String... names) throws IOException {
+    StringBuilder script = new StringBuilder();
+    for (String name : names) {
+      Path inside = Files.createFile(folder.resolve(name));
+      script.append("mount --bind '%s' '%s' && ".formatted(folder.resolve("host/" + name), inside));
+    }
+    List<String> launcher = new ArrayList<>(asService());
+    launcher.addAll(List.of("unshare", "--mount", "sh", "-c", script + "exec \"$0\" \"$@\""));
+    return launcher;
+  }
+
+  private static void replace(Path file, String text) throws IOException {
+    Files.move(Files.writeString(file.resolveSibling("new"), text), file, ATOMIC_MOVE);
+  }
+
+  @Test
+  @Needs(value = "unshare", root = true)
+  void aReloadFailsIfAMountedListWasReplacedOutside() throws Exception {
+    Path outside = Files.createDirectory(folder.resolve("host")).resolve("the teams");
+    Files.writeString(outside, "ab".repeat(32));
+    Path inside = folder.resolve("the teams");
+    BeaconProcess relay = start(withMounted("the teams"), "relay", "allow-hash-file=" + inside);
+    Files.writeString(outside, "cd".repeat(32)); // in place, which the mount shows
+    replace(config, Files.readString(config)); // not mounted
+    assertReloads(relay);
+
+    replace(outside, "");
+    relay.awaitErr("warning: " + inside + " is not applied: it is mounted as a single file");
+    assertReloadFails(relay, "Mount its directory");
+  }
+
+  @Test
+  @Needs(value = "unshare", root = true)
+  void aBrokerWarnsIfItsMountedCaWasReplacedOutside() throws Exception {
+    Path outside = Files.createDirectory(folder.resolve("host")).resolve("ca.pem");
+    Files.move(folder.resolve("ca.pem"), outside);
+    BeaconProcess broker = start(withMounted("ca.pem"), "broker", options("broker"));
+    replace(outside, "");
+    assertReloadFails(broker, "Mount its directory");
+  }
+
+  @Test
+  void aBridgeNamesACaThatIsAddedAndSkipped() throws Exception {
+    String ca = Files.readString(folder.resolve("ca.pem"));
+    Path file = Files.writeString(folder.resolve("relay-ca.pem"), ca);
+    BeaconProcess bridge =
+        processes
+            .command("bridge", "--relay=127.0.0.1:" + StablePorts.next(), "--relay-ca=" + file)
+            .with(new EndpointFiles(folder).options("bridge"))
+            .start("--service=unix:/no/a", "--admin", admin.getAuthority());
+    bridge.awaitLine("start");
+    replace(file, ca + "# " + ca);
+    bridge.awaitErr("warning: " + file + ": a CA is skipped");
   }
 
   @Test
