@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.ListOptions;
 import org.beaconrelay.app.UsageErrors;
+import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.NewPaths;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
@@ -47,6 +49,11 @@ public abstract class ToolCommand implements Callable<Integer> {
   ///
   /// @throws IllegalArgumentException if the file cannot be written
   public static void requireWritable(Path file) {
+    try {
+      NewPaths.requireMeant(file.toString());
+    } catch (BadValueException e) {
+      throw new IllegalArgumentException(file + " " + e.advice(), e);
+    }
     Path folder = file.toAbsolutePath().getParent();
     if (Files.isDirectory(file)
         || folder == null

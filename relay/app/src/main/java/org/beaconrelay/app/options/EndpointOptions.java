@@ -17,6 +17,7 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.app.values.HttpProxies;
 import org.beaconrelay.app.values.ListenAddresses;
+import org.beaconrelay.app.values.NewPaths;
 import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.dial.HttpProxy;
@@ -55,7 +56,7 @@ public final class EndpointOptions {
                   + " The proxy resolves the relay's name. Hosts in `NO_PROXY` bypass it.");
 
   public static final Option<Path> KEPT_IDENTITY =
-      ALL.add(IDENTITY, "identity", ValueType.FILE.labelled("DIR"))
+      ALL.add(IDENTITY, "identity", NewPaths.DIRECTORY)
           .help(
               "Directory for an identity whose certificates renew themselves: a broker's key and"
                   + " certificate, or the bridge CA for `beacon invite`, which a bridge's first"

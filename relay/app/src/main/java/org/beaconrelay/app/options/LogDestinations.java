@@ -9,6 +9,7 @@ import java.util.Objects;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.LogReader;
 import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.NewPaths;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.pki.FileRights;
 import org.beaconrelay.endpoint.text.IoProblems;
@@ -37,7 +38,14 @@ public final class LogDestinations {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case OFF -> new Destination.Off();
       case STANDARD_OUTPUT -> new Destination.StandardOutput();
-      default -> ofFile(resolve(text), kind);
+      default -> {
+        try {
+          NewPaths.requireMeant(text);
+        } catch (BadValueException e) {
+          throw new BadValueException(e.advice() + "; off disables the log");
+        }
+        yield ofFile(resolve(text), kind);
+      }
     };
   }
 

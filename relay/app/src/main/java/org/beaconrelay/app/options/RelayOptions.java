@@ -22,6 +22,7 @@ import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.values.Keepalives;
 import org.beaconrelay.app.values.ListenAddresses;
+import org.beaconrelay.app.values.NewPaths;
 import org.beaconrelay.app.values.Numbers;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.server.settings.AddressRange;
@@ -85,7 +86,7 @@ public final class RelayOptions {
               "Key of `--tls-cert`: PEM, unencrypted; EC or RSA. Endpoints do not accept Ed25519.");
 
   public static final Option<Path> IDENTITY =
-      ALL.add(OUTER_TLS, "identity", ValueType.FILE.labelled("DIR"))
+      ALL.add(OUTER_TLS, "identity", NewPaths.DIRECTORY)
           .help(
               "Directory that keeps the self-signed certificate, so that its pin survives a"
                   + " restart. Created if missing.");

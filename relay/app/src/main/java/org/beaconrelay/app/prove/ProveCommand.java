@@ -15,6 +15,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.NewPaths;
 import org.beaconrelay.app.values.Sizes;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.text.IoProblems;
@@ -123,7 +124,7 @@ public final class ProveCommand implements Subcommand {
   static final class NewFile implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) throws BadValueException {
-      Path path = ValueType.FILE.parse(text).toAbsolutePath();
+      Path path = NewPaths.parse(text).toAbsolutePath();
       if (Files.exists(path)) {
         throw new BadValueException("exists already and is not overwritten: give another file");
       }

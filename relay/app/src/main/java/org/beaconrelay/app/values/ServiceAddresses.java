@@ -56,6 +56,7 @@ public final class ServiceAddresses {
     String name = equals < 0 ? "" : name(text.substring(equals + 1));
     String address = equals < 0 ? text : text.substring(0, equals);
     if (address.startsWith(UNIX)) {
+      NewPaths.requireMeant(path(address));
       return List.of(new Listener(parse(address), name));
     }
     refuseBarePath(address);

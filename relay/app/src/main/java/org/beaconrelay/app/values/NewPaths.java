@@ -1,0 +1,43 @@
+package org.beaconrelay.app.values;
+
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/// Names of files, directories and sockets that Beacon creates. Any name would work there, so
+/// nobody would notice that a template has written `False` or `${DIR}` in place of one.
+public final class NewPaths {
+  public static final ValueType<Path> DIRECTORY =
+      ValueType.of("DIR", NewPaths::parse, Path::toString);
+
+  /// Also as the first directory, where a template has put it in front of a fixed rest.
+  private static final Pattern WORD =
+      Pattern.compile(
+          "(?is)(true|false|yes|no|on|off|enabled|disabled|0|1|none|null|nil|undefined|<nil>"
+              + "|<no value>)(/.*)?");
+
+  /// Of shells and Kubernetes, Jinja and Go, ERB, Windows and systemd, and a home directory.
+  private static final Pattern VARIABLE = Pattern.compile("\\$[{(A-Za-z_]|\\{\\{|<%|^[%~]");
+
+  private NewPaths() {}
+
+  public static Path parse(String text) throws BadValueException {
+    requireMeant(text);
+    return ValueType.FILE.parse(text);
+  }
+
+  /// With `./` or `/./` in front, every name is taken.
+  public static void requireMeant(String path) throws BadValueException {
+    if (path.startsWith("./") || path.startsWith("/./")) {
+      return;
+    }
+    String advice =
+        ": write a path. If that is its name, put %s in front"
+            .formatted(path.startsWith("/") ? "/." : "./");
+    if (WORD.matcher(path).matches()) {
+      throw new BadValueException("has a word that means yes, no or nothing" + advice);
+    }
+    if (VARIABLE.matcher(path).find()) {
+      throw new BadValueException("has a variable that was not expanded" + advice);
+    }
+  }
+}
