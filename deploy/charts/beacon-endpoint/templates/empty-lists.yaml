@@ -1,12 +1,19 @@
 {{- /* Kubernetes takes an empty list as no limit. Somebody who removes the last entry does not mean that. */ -}}
-{{- /* Takes a list: the name of a value, and the peers of a NetworkPolicy in it. */ -}}
-{{- define "endpoint.checkPeers" -}}
+{{- /*
+Takes a list: the name of a part of a NetworkPolicy, and its value. Nothing in it may be null or empty, except a selector
+that is written as {}, and the values of an operator that takes none.
+*/ -}}
+{{- define "endpoint.checkEntries" -}}
 {{- $name := first . }}
-{{- range last . }}
-{{- range $kind, $selector := pick . "podSelector" "namespaceSelector" }}
-{{- if and $selector (not (compact (values $selector))) }}
-{{- fail (printf "%s has a %s without entries, which selects everything: add a label, or write %s: {} if you mean that" $name $kind $kind) }}
-{{- end }}
+{{- $value := last . }}
+{{- $isMap := kindIs "map" $value }}
+{{- $isList := kindIs "slice" $value }}
+{{- $mayBeEmpty := or (and $isMap (regexMatch `\]\.(pod|namespace)Selector$` $name)) (and $isList (hasSuffix "].values" $name)) }}
+{{- if or (kindIs "invalid" $value) (and (or $isMap $isList) (not $value) (not $mayBeEmpty)) }}
+{{- fail (printf "%s is empty, which Kubernetes can take as no limit: fill it in. If you mean no limit, remove it, or write a whole selector as {}" $name) }}
+{{- else if or $isMap $isList }}
+{{- range $key, $entry := $value }}
+{{- include "endpoint.checkEntries" (list (printf (ternary "%s.%v" "%s[%v]" $isMap) $name $key) $entry) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -23,16 +30,15 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- include "endpoint.checkPeers" (list "operator.broker.clients" .Values.operator.broker.clients) }}
+{{- include "endpoint.checkEntries" (list "operator.broker.clients" .Values.operator.broker.clients) }}
 {{- end }}
 {{- range $name, $rules := pick (.Values.networkPolicy | default dict) "extraIngress" }}
-{{- range $rules }}
-{{- range $field, $entries := pick . "from" "ports" }}
+{{- range $index, $rule := $rules }}
+{{- range $field, $entries := pick $rule "from" "ports" }}
 {{- if not $entries }}
 {{- fail (printf "networkPolicy.%s has a rule with an empty '%s', which allows everything: add an entry, or remove the rule. To allow everything, remove only '%s'" $name $field $field) }}
-{{- else if ne $field "ports" }}
-{{- include "endpoint.checkPeers" (list (print "networkPolicy." $name) $entries) }}
 {{- end }}
+{{- include "endpoint.checkEntries" (list (printf "networkPolicy.%s[%d].%s" $name $index $field) $entries) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -18,7 +18,7 @@ spec:
       from:
         - namespaceSelector:
             matchLabels:
-              kubernetes.io/metadata.name: {{ .Values.monitoring.namespace }}
+              kubernetes.io/metadata.name: {{ required "monitoring.namespace is empty: name the namespace that may reach the admin port" .Values.monitoring.namespace | quote }}
     {{- if eq (include "endpoint.role" .) "broker" }}
     - ports:
         {{- range .Values.operator.broker.listeners }}

@@ -1,12 +1,19 @@
 {{- /* Kubernetes and the relay take an empty list as no limit. Somebody who removes the last entry does not mean that. */ -}}
-{{- /* Takes a list: the name of a value, and the peers of a NetworkPolicy in it. */ -}}
-{{- define "relay.checkPeers" -}}
+{{- /*
+Takes a list: the name of a part of a NetworkPolicy, and its value. Nothing in it may be null or empty, except a selector
+that is written as {}, and the values of an operator that takes none.
+*/ -}}
+{{- define "relay.checkEntries" -}}
 {{- $name := first . }}
-{{- range last . }}
-{{- range $kind, $selector := pick . "podSelector" "namespaceSelector" }}
-{{- if and $selector (not (compact (values $selector))) }}
-{{- fail (printf "%s has a %s without entries, which selects everything: add a label, or write %s: {} if you mean that" $name $kind $kind) }}
-{{- end }}
+{{- $value := last . }}
+{{- $isMap := kindIs "map" $value }}
+{{- $isList := kindIs "slice" $value }}
+{{- $mayBeEmpty := or (and $isMap (regexMatch `\]\.(pod|namespace)Selector$` $name)) (and $isList (hasSuffix "].values" $name)) }}
+{{- if or (kindIs "invalid" $value) (and (or $isMap $isList) (not $value) (not $mayBeEmpty)) }}
+{{- fail (printf "%s is empty, which Kubernetes can take as no limit: fill it in. If you mean no limit, remove it, or write a whole selector as {}" $name) }}
+{{- else if or $isMap $isList }}
+{{- range $key, $entry := $value }}
+{{- include "relay.checkEntries" (list (printf (ternary "%s.%v" "%s[%v]" $isMap) $name $key) $entry) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -51,13 +58,12 @@ defaults of earlier charts, and --reset-then-reuse-values drops a key without en
 {{- fail "beacon.options.allow-from is empty or missing now, so the relay would accept every address. Add a network. To accept all, write off" }}
 {{- end }}
 {{- range $name, $rules := pick (.Values.networkPolicy | default dict) "extraIngress" "extraEgress" }}
-{{- range $rules }}
-{{- range $field, $entries := pick . "from" "to" "ports" }}
+{{- range $index, $rule := $rules }}
+{{- range $field, $entries := pick $rule "from" "to" "ports" }}
 {{- if not $entries }}
 {{- fail (printf "networkPolicy.%s has a rule with an empty '%s', which allows everything: add an entry, or remove the rule. To allow everything, remove only '%s'" $name $field $field) }}
-{{- else if ne $field "ports" }}
-{{- include "relay.checkPeers" (list (print "networkPolicy." $name) $entries) }}
 {{- end }}
+{{- include "relay.checkEntries" (list (printf "networkPolicy.%s[%d].%s" $name $index $field) $entries) }}
 {{- end }}
 {{- end }}
 {{- end }}

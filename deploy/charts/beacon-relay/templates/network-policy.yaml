@@ -21,7 +21,7 @@ spec:
       from:
         - namespaceSelector:
             matchLabels:
-              kubernetes.io/metadata.name: {{ .Values.monitoring.namespace }}
+              kubernetes.io/metadata.name: {{ required "monitoring.namespace is empty: name the namespace that may reach the admin port" .Values.monitoring.namespace | quote }}
     - ports:
         - port: cluster
         - port: hops

@@ -71,8 +71,8 @@ final class RelayChartIT {
         "{networkPolicy: {extraIngress: [{from: []}]}} | extraIngress has a rule with an empty",
         "{networkPolicy: {extraEgress: [{to: []}]}} | extraEgress has a rule with an empty",
         "{networkPolicy: {extraEgress: [{ports: []}]}} | extraEgress has a rule with an empty",
-        "{networkPolicy: {extraIngress: [{from: [{namespaceSelector: {matchLabels: {}}}]}]}} | has"
-            + " a namespaceSelector without entries",
+        "{networkPolicy: {extraIngress: [{from: [{namespaceSelector: {matchLabels: {}}}]}]}} |"
+            + " extraIngress[0].from[0].namespaceSelector.matchLabels is empty",
         "{beacon: {allowedHashes: [abc]}} | at '/beacon/allowedHashes/0': 'abc' does not match"
       })
   void saysWhatIsWrongWithValues(String values, String problem) {
