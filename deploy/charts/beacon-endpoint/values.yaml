@@ -114,13 +114,15 @@ options: {}
 monitoring:
   # Only pods of this namespace can reach the admin port.
   namespace: monitoring
-  # Create a PodMonitor and alert rules. Needs the Prometheus operator.
+  # Create a PodMonitor and alert rules. Needs the Prometheus operator. Without this, the admin port
+  # of a bridge is on loopback, unless you set options.admin to 0.0.0.0:9443.
   enabled: false
   # Labels for these, if your Prometheus selects by label, such as `release: prometheus`.
   labels: {}
 
 networkPolicy:
-  # Without it, every pod of the cluster can reach the admin port and a broker's listeners.
+  # Without it, every pod of the cluster can reach a broker's listeners, and an admin port that is
+  # not on loopback.
   enabled: true
   # Further rules, as in a NetworkPolicy. The README has those for Istio.
   extraIngress: []

@@ -110,7 +110,8 @@ true
 {{- /* The options as environment variables. YAML reads on and off as booleans, and large numbers as floats. */ -}}
 {{- define "endpoint.options" -}}
 {{- $beacon := include "endpoint.beacon" . | fromYaml -}}
-{{- $options := dict "admin" "0.0.0.0:9443" "drain-timeout" (printf "%ds" (int .Values.drainSeconds)) -}}
+{{- $admin := ternary "0.0.0.0:9443" "127.0.0.1:9443" (empty (include "endpoint.hasLocalAdmin" .)) -}}
+{{- $options := dict "admin" $admin "drain-timeout" (printf "%ds" (int .Values.drainSeconds)) -}}
 {{- if $beacon.address -}}
 {{- $_ := set $options "relay" $beacon.address -}}
 {{- end -}}
@@ -183,4 +184,23 @@ true
 {{- define "endpoint.serviceAccount" -}}
 {{- $account := .Values.serviceAccount | default dict -}}
 {{- $account.name | default (ternary (include "endpoint.name" .) "" (not (empty $account.create))) -}}
+{{- end }}
+
+{{- /* The metrics of a bridge name its brokers, and not every cluster enforces the NetworkPolicy. */ -}}
+{{- define "endpoint.hasLocalAdmin" -}}
+{{- if and (eq (include "endpoint.role" .) "bridge") (not .Values.monitoring.enabled) (not (hasKey .Values.options "admin")) -}}
+true
+{{- end -}}
+{{- end }}
+
+{{- /* Takes a list: the root, and a path of the admin port. */ -}}
+{{- define "endpoint.probe" -}}
+{{- if include "endpoint.hasLocalAdmin" (first .) -}}
+exec:
+  command: [/usr/lib/beacon/bin/probe, "9443", {{ last . }}]
+{{- else -}}
+httpGet:
+  path: {{ last . }}
+  port: admin
+{{- end -}}
 {{- end }}

@@ -54,22 +54,17 @@ spec:
               sleep:
                 seconds: 5
           startupProbe:
-            httpGet:
-              path: /livez
-              port: admin
+            {{- include "endpoint.probe" (list . "/livez") | nindent 12 }}
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 60
           livenessProbe:
-            httpGet:
-              path: /livez
-              port: admin
+            {{- include "endpoint.probe" (list . "/livez") | nindent 12 }}
             periodSeconds: 10
             timeoutSeconds: 5
             # A restart resets all connections, which would outlast a pause of 45 s.
             failureThreshold: 6
           readinessProbe:
-            httpGet:
-              path: /readyz
-              port: admin
+            {{- include "endpoint.probe" (list . "/readyz") | nindent 12 }}
             periodSeconds: 5
             timeoutSeconds: 5

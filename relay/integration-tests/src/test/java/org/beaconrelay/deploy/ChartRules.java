@@ -3,7 +3,6 @@ package org.beaconrelay.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,10 +71,17 @@ final class ChartRules {
     Map<String, Integer> ports = manifests.ports();
     String admin = manifests.environment().getOrDefault("BEACON_ADMIN", "");
     assertThat(admin).endsWith(":" + ports.get("admin"));
-    for (String probe : new String[] {"livenessProbe", "readinessProbe"}) {
-      JsonElement port = Manifests.at(container, probe, "httpGet").get("port");
-      assertThat(port.getAsString()).isEqualTo("admin");
-    }
+    Map.of("startupProbe", "/livez", "livenessProbe", "/livez", "readinessProbe", "/readyz")
+        .forEach(
+            (probe, path) -> {
+              if (admin.startsWith("127.0.0.1:")) {
+                assertThat(Manifests.texts(Manifests.at(container, probe, "exec"), "command"))
+                    .containsExactly("/usr/lib/beacon/bin/probe", "" + ports.get("admin"), path);
+              } else {
+                assertThat(Manifests.at(container, probe, "httpGet"))
+                    .isEqualTo(Yaml.read("{path: %s, port: admin}".formatted(path)));
+              }
+            });
 
     int pauseSeconds =
         Manifests.at(container, "lifecycle", "preStop", "sleep").get("seconds").getAsInt();

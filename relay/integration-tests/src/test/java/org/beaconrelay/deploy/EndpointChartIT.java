@@ -60,7 +60,7 @@ final class EndpointChartIT {
         "{operator: {broker: {invitation: a, listeners: [{port: 1}], clients: []}}} |"
             + " operator.broker.clients is empty",
         "{operator: {broker: {invitation: a, listeners: [{port: 1}], clients: [{podSelector:"
-            + " {matchExpressions: []}}]}}} | has a podSelector without entries",
+            + " {matchExpressions: []}}]}}} | clients[0].podSelector.matchExpressions is empty",
         "{operator: {broker: {invitation: a, listeners: [{port: 1}]}}, networkPolicy:"
             + " {extraIngress: [{from: []}]}} | extraIngress has a rule with an empty",
         "{operator: {broker: {listeners: [{service: a}]}}} | missing property 'port'",
@@ -92,6 +92,26 @@ final class EndpointChartIT {
     Manifests manifests = Chart.ENDPOINT.render(values);
     assertThat(manifests.the("Deployment").getAsJsonObject("spec").keySet())
         .doesNotContain("replicas");
+  }
+
+  /// Its metrics name the brokers, and a cluster need not enforce the NetworkPolicy.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "monitoring: {} | 127.0.0.1:9443 | exec",
+        "monitoring: {enabled: true} | 0.0.0.0:9443 | httpGet",
+        "options: {admin: '0.0.0.0:9443'} | 0.0.0.0:9443 | httpGet"
+      })
+  void otherPodsReachTheAdminPortOfABridgeOnlyOnRequest(String values, String admin, String probe)
+      throws IOException {
+    Manifests manifests =
+        Chart.ENDPOINT.render(
+            Yaml.read("{bridge: {beacon: {address: 'a:1'}, services: ['b:1']}, " + values + "}"));
+    assertThat(manifests.environment()).containsEntry("BEACON_ADMIN", admin);
+    for (String kind : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+      assertThat(Manifests.at(manifests.container(), kind).keySet()).contains(probe);
+    }
   }
 
   @Test
