@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
+import org.beaconrelay.endpoint.bridge.SubjectNames;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.text.JsonText;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class AccessLines implements LineFormat<AccessEvent> {
   public void append(StringBuilder lines, AccessEvent event) {
     shares.release(event);
     Map<String, Object> line = begin(kind(event), event.timeMs());
-    line.put("broker", cut(event.broker(), MAX_TEXT_BYTES));
+    line.put("broker", broker(event.broker()));
     line.put("certificate", Sha256.of(event.certificate()));
     switch (event.what()) {
       case AccessEvent.Opened opened -> connection(line, opened);
@@ -133,6 +134,12 @@ final class AccessLines implements LineFormat<AccessEvent> {
     }
   }
 
+  private static String broker(String name) {
+    return cut(name, MAX_TEXT_BYTES).equals(name)
+        ? name
+        : cut(name, MAX_TEXT_BYTES - SubjectNames.DIGEST_CHARS) + SubjectNames.digest(name);
+  }
+
   /// Cuts foreign text once it can take so many bytes of a line.
   private static String cut(String text, int maxBytes) {
     int bytes = 0;
@@ -175,7 +182,7 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   private String line(BrokerShares.Omitted sums, long timeMs) {
     Map<String, Object> line = begin("omitted", timeMs);
-    line.put("broker", cut(sums.broker, MAX_TEXT_BYTES));
+    line.put("broker", broker(sums.broker));
     line.put("lines", sums.lines);
     if (sums.service != null) {
       line.put("service", cut(sums.service, MAX_TEXT_BYTES));

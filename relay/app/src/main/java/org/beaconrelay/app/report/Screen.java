@@ -78,11 +78,15 @@ final class Screen {
   }
 
   /// Makes a name safe, and shortens it in the middle: the names of a fleet often differ only at
-  /// their ends.
+  /// their ends. A subject first loses what precedes its common name, such as a mail address.
   static String fit(String name, int maxCells) {
     String safe = Quoted.line(name);
     if (cells(safe) <= maxCells) {
       return safe;
+    }
+    int commonName = safe.indexOf(",CN=");
+    if (commonName >= 0) {
+      return fit(GAP + safe.substring(commonName + 1), maxCells);
     }
     int room = maxCells - GAP.length();
     return head(safe, room - room / 2) + GAP + reversed(head(reversed(safe), room / 2));

@@ -85,6 +85,18 @@ final class AccessLogTest {
   }
 
   @Test
+  void namesThatAreCutStillDiffer() throws Exception {
+    AccessLog log = log(10, Privacy.FULL);
+    String whole = "OU=" + "x".repeat(97);
+    for (String name : List.of(whole, whole + ",CN=a", whole + ",CN=b", whole + ",CN=a")) {
+      log.accept(event(name, CERTIFIED));
+    }
+    List<String> names = finish(log).stream().map(line -> line.get("broker")).toList();
+    assertThat(names).startsWith(whole).endsWith(names.get(1));
+    assertThat(names.subList(0, 3)).doesNotHaveDuplicates();
+  }
+
+  @Test
   void theLongestLineFits() throws Exception {
     InetSocketAddress caller =
         new InetSocketAddress(
@@ -93,14 +105,14 @@ final class AccessLogTest {
     long most = Long.MAX_VALUE;
     log.accept(
         event(
-            "x".repeat(99) + "\ud83d\ude00".repeat(500),
+            "x".repeat(83) + "\ud83d\ude00".repeat(500),
             new AccessEvent.Closed(
                 new AccessEvent.Opened(1, "s".repeat(64), caller, 65_535),
                 most,
                 most,
                 most,
                 "out_of_memory")));
-    assertThat(finish(log).getFirst().get("broker")).endsWith("\ud83d\ude00...");
+    assertThat(finish(log).getFirst().get("broker")).matches("x+\ud83d\ude00\\.{3}[0-9a-f]{16}");
     assertThat(Files.size(folder.resolve("log"))).isLessThanOrEqualTo(LinkLines.MAX_BYTES);
     LogReader.requireAccessLog(folder.resolve("log"));
     assertThatThrownBy(() -> LogReader.requireConnectionLog(folder.resolve("log")))

@@ -65,6 +65,8 @@ final class TopViewTest {
       textBlock =
           """
           production-eu-west-1-payments-batch-17 | production-eu-..ments-batch-17
+          emailAddress=ops@example.com,CN=shop,O=Example,C=DE | ..CN=shop,O=Example,C=DE
+          emailAddress=a@b.c,CN=shop             | emailAddress=a@b.c,CN=shop
           東京東京東京東京東京東京東京東京東京都       | 東京東京東京東..東京東京東京都
           😀😀😀😀😀😀😀😀😀😀😀😀😀😀😀😀😀x        | 😀😀😀😀😀😀😀..😀😀😀😀😀😀x
           a\\u001b[2J\\u202e\\nb                  | a\\u{1b}[2J\\u{202e}\\u{a}b

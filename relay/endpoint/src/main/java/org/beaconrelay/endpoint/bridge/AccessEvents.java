@@ -78,7 +78,7 @@ final class AccessEvents implements AccessListener {
   }
 
   private void add(String name, X509Certificate certificate, AccessEvent.What what) {
-    String broker = name.isEmpty() ? certificate.getSubjectX500Principal().getName() : name;
+    String broker = name.isEmpty() ? SubjectNames.of(certificate) : name;
     log.accept(new AccessEvent(System.currentTimeMillis(), tag, broker, certificate, what));
   }
 

@@ -17,10 +17,8 @@ record ShownCertificate(X509Certificate certificate, OpenTunnel tunnel) implemen
   /// @param name see [BrokerRules.Guest#name]
   String countedAs(String name) {
     String whole =
-        name.isEmpty() || name.equals(Traffic.OTHER)
-            ? certificate.getSubjectX500Principal().getName()
-            : name;
-    return whole.substring(0, Math.min(whole.length(), MAX_NAME_CHARS));
+        name.isEmpty() || name.equals(Traffic.OTHER) ? SubjectNames.of(certificate) : name;
+    return SubjectNames.shortened(whole, MAX_NAME_CHARS);
   }
 
   @Override
