@@ -59,11 +59,12 @@ public final class EndpointAdmin extends ServiceAdmin {
 
   @Override
   Response metrics() {
+    EndpointStatus status = endpoint.status();
     return process()
         .page(
             Stream.of(
-                    Metric.read(EndpointMetrics.ALL, endpoint.status()),
-                    Metric.read(TrafficMetrics.ALL, endpoint.trafficForMetrics()),
+                    Metric.read(EndpointMetrics.ALL, status),
+                    Metric.read(TrafficMetrics.of(status.role()), endpoint.trafficForMetrics()),
                     Metric.read(PartMetrics.ALL, parts))
                 .flatMap(metrics -> metrics));
   }

@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.status.Traffic.BrokerRow;
 import org.beaconrelay.endpoint.status.Traffic.Counts;
 import org.beaconrelay.endpoint.status.Traffic.ServiceRow;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.protocol.Role;
 
 /// The metrics of a bridge or a broker by service, and those of a bridge by broker.
 public final class TrafficMetrics {
@@ -47,9 +48,7 @@ public final class TrafficMetrics {
               "beacon_bridge_service_connect_seconds",
               "service",
               "Time to connect to the service, including DNS.",
-              // Only a bridge connects, and each connection has come from a broker.
-              traffic ->
-                  traffic.brokers().isEmpty() ? Map.of() : times(traffic, ServiceRow::connect)),
+              traffic -> times(traffic, ServiceRow::connect)),
           histograms(
               "beacon_endpoint_service_first_byte_seconds",
               "service",
@@ -97,6 +96,12 @@ public final class TrafficMetrics {
                       .filter(sample -> sample.value() >= 0)));
 
   private TrafficMetrics() {}
+
+  static List<Metric<Traffic>> of(Role role) {
+    return ALL.stream()
+        .filter(metric -> role == Role.BRIDGE || !metric.key().startsWith("beacon_bridge_"))
+        .toList();
+  }
 
   /// The format of Prometheus would pass control characters on to a terminal.
   private static String label(BrokerRow broker) {

@@ -42,6 +42,7 @@ final class BrokerAccounts {
 
     private final LongSupplier roundTrip = this::longestRoundTripMs;
     private boolean hasSeries;
+    private boolean isSeriesShown;
 
     /// The part of its counts that metrics have shown as [Traffic#OTHER], where it has to stay.
     private Counts shownAsOther = Counts.ZERO;
@@ -72,6 +73,7 @@ final class BrokerAccounts {
   private final Map<String, BrokerAccount> accounts = new ConcurrentHashMap<>();
   private Counts forgotten = Counts.ZERO;
   private int series;
+  private boolean isOtherShown;
   private volatile int forgetAtSize = 2 * KEPT_ABSENT;
 
   /// The account of a name. It is not forgotten before [BrokerAccount#release].
@@ -132,14 +134,17 @@ final class BrokerAccounts {
   }
 
   /// A row for each series, and one for the rest. No row of an earlier call is missing, and no
-  /// count is lower.
+  /// count is lower. A new row has its counts only from the next call on, because Prometheus counts
+  /// nothing of a series' first sample.
   synchronized List<BrokerRow> readSeries() {
     giveSeries();
     List<BrokerRow> rows = new ArrayList<>(series + 1);
     BrokerRow other = BrokerRow.other(forgotten);
     for (BrokerAccount account : accounts.values()) {
       if (account.hasSeries) {
-        rows.add(account.read(account.counts().minus(account.shownAsOther)));
+        Counts counts = account.counts().minus(account.shownAsOther);
+        rows.add(account.read(account.isSeriesShown ? counts : Counts.ZERO));
+        account.isSeriesShown = true;
         other = other.plus(BrokerRow.other(account.shownAsOther));
       } else {
         account.shownAsOther = account.counts();
@@ -147,7 +152,10 @@ final class BrokerAccounts {
       }
     }
     if (series >= FREE_SERIES || !other.counts().equals(Counts.ZERO)) {
-      rows.add(other);
+      Counts counts = isOtherShown ? other.counts() : Counts.ZERO;
+      rows.add(
+          new BrokerRow(other.name(), counts, other.open(), other.tunnels(), other.roundTrip()));
+      isOtherShown = true;
     }
     return rows;
   }

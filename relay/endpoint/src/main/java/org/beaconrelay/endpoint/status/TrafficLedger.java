@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
@@ -25,6 +26,7 @@ public final class TrafficLedger {
   private final Map<String, ServiceAccount> services = new LinkedHashMap<>();
   private final ServiceAccount unknownService = new ServiceAccount(Traffic.OTHER);
   private final BrokerAccounts brokers = new BrokerAccounts();
+  private final AtomicBoolean isUnknownServiceShown = new AtomicBoolean();
 
   /// @param services those of a bridge, or of a broker's listeners
   public TrafficLedger(Loop clock, Collection<String> services) {
@@ -108,9 +110,15 @@ public final class TrafficLedger {
     return new Traffic(brokers.readAll(), readServices());
   }
 
-  /// Has a bounded number of brokers by name. No row ever goes, and no count ever falls.
+  /// Has a bounded number of brokers by name. No row ever goes, and no count ever falls. A row that
+  /// appears after the start is 0 in its first reading.
   public Traffic readForMetrics() {
-    return new Traffic(brokers.readSeries(), readServices());
+    List<Traffic.ServiceRow> rows = readServices();
+    boolean hasUnknownService = rows.size() > services.size();
+    if (hasUnknownService && !isUnknownServiceShown.getAndSet(true)) {
+      rows.set(services.size(), new ServiceAccount(Traffic.OTHER).read(nowNs()));
+    }
+    return new Traffic(brokers.readSeries(), rows);
   }
 
   private List<Traffic.ServiceRow> readServices() {

@@ -37,13 +37,34 @@ final class BrokerAccountsTest {
     return bytes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// No series may go, or go back.
+  /// The second scrape has the counts of new series too.
   private Map<String, Long> scrape() {
-    Map<String, Long> now = bytesByName(accounts.readSeries());
+    scrapeOnce();
+    return scrapeOnce();
+  }
+
+  /// Each series begins at 0. None may go, or go back.
+  private Map<String, Long> scrapeOnce() {
+    List<BrokerRow> rows = accounts.readSeries();
+    assertThat(rows)
+        .filteredOn(row -> !scraped.containsKey(row.name()))
+        .allMatch(row -> row.counts().equals(Traffic.Counts.ZERO));
+    Map<String, Long> now = bytesByName(rows);
     scraped.forEach((name, bytes) -> assertThat(now.get(name)).isGreaterThanOrEqualTo(bytes));
     assertThat(now).hasSizeLessThanOrEqualTo(MAX_SERIES + 1);
     scraped = now;
     return now;
+  }
+
+  /// Prometheus counts only what a series gains after its first sample.
+  @Test
+  void aNewSeriesBeginsAtZeroAndThenHasAllItsBytes() {
+    connect("shop", 5);
+    assertThat(scrapeOnce()).isEqualTo(Map.of("shop", 0L));
+    connect("shop", 2);
+    connect("batch", 9).release();
+    assertThat(scrapeOnce()).isEqualTo(Map.of("shop", 7L, "batch", 0L));
+    assertThat(scrapeOnce()).isEqualTo(Map.of("shop", 7L, "batch", 9L));
   }
 
   @Test

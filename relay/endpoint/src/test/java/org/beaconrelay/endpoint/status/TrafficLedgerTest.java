@@ -247,9 +247,12 @@ final class TrafficLedgerTest {
     for (int i = 0; i < 100; i++) {
       ledger.onRefused("shop", "guess-" + i);
     }
-    assertThat(ledger.readForMetrics().services())
-        .extracting(row -> row.name() + " " + row.counts().refused())
-        .containsExactly("db 1", "(other) 100");
+    // A new series begins at 0.
+    for (String other : List.of("(other) 0", "(other) 100")) {
+      assertThat(ledger.readForMetrics().services())
+          .extracting(row -> row.name() + " " + row.counts().refused())
+          .containsExactly("db 1", other);
+    }
   }
 
   @Test

@@ -156,6 +156,17 @@ final class EndpointAdminIT {
     }
   }
 
+  /// Prometheus would not count the connections in the first sample of a series.
+  @Test
+  void aBridgeHasItsTimesToConnectBeforeItsFirstBroker() throws Exception {
+    try (RelayJar relay = RelayJar.ready(folder);
+        BeaconProcess bridge = start(relay, "bridge", "--service", "db=" + placeOf(relay))) {
+      awaitReadiness(bridge, "ok");
+      assertThat(get(bridge, "/metrics").body())
+          .contains("beacon_bridge_service_connect_seconds_count{service=\"db\"} 0");
+    }
+  }
+
   private static String placeOf(RelayJar relay) {
     return "127.0.0.1:" + relay.address().getPort();
   }
@@ -193,7 +204,8 @@ final class EndpointAdminIT {
           .contains(
               "beacon_endpoint_bridge_connections{bridge=\"1\",state=\"ready\"} 0",
               "beacon_endpoint_bridge_service_reachable{bridge=\"1\",service=\"\"} 1",
-              "beacon_endpoint_service_bridges{service=\"\"} 1");
+              "beacon_endpoint_service_bridges{service=\"\"} 1")
+          .doesNotContain("beacon_bridge_");
       assertThat(status(broker))
           .containsPattern(
               "bridge process [0-9a-f]{8}: ready, connections 0, tunnels 1, services ");

@@ -164,6 +164,7 @@ final class TrafficByNameIT {
     }
     assertThat(logged).isEqualTo(sent);
 
+    metrics("bridge"); // in which the series of the brokers begin at 0
     Metrics atBridge = metrics("bridge");
     assertThat(atBridge.get("beacon_endpoint_connection_moves_total")).isPositive();
     String ofService = "beacon_endpoint_service_bytes_total{direction=\"WAY\",service=\"NAME\"}";
