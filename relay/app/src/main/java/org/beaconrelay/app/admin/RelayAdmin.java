@@ -25,6 +25,7 @@ public final class RelayAdmin extends ServiceAdmin {
   private final RelayFacts facts;
   private final SelfAudit audit;
   private final RecentFailures failures;
+  private final StatusPage statusPage = new StatusPage();
   private final RecentLoad load = new RecentLoad(System::nanoTime);
   private final CpuWaits cpuWaits = new CpuWaits(Path.of("/proc/self/task"), "beacon-shard-");
 
@@ -120,7 +121,7 @@ public final class RelayAdmin extends ServiceAdmin {
 
   @Override
   Response home() {
-    return StatusPage.answer();
+    return statusPage.build();
   }
 
   @Override

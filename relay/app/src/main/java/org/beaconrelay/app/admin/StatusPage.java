@@ -11,7 +11,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// `/`: the status page for browsers. It is one document that contains its styles, scripts and the
 /// chart library, so it needs no other host. Its Content-Security-Policy forbids everything else.
@@ -35,30 +34,19 @@ final class StatusPage {
           "cas.js",
           "polling.js");
 
-  /// Built at the first request, and not by a class initialiser, whose failure ends the process.
-  private static @Nullable Response cached;
+  // Read at the start: an upgrade can remove the jars, and Java opens them again for a resource.
+  private final String template = resource("page.html");
+  private final String style = uPlot("dist/uPlot.min.css") + resource("page.css");
+  private final String charts =
+      "/*\n%s*/\n%s".formatted(uPlot("LICENSE"), uPlot("dist/uPlot.iife.min.js"));
+  private final String script =
+      SCRIPTS.stream()
+          .map(name -> resource("page/" + name))
+          .collect(Collectors.joining("\n", "\n", ""));
 
-  private StatusPage() {}
-
-  static synchronized Response answer() {
-    if (cached == null) {
-      cached = build();
-    }
-    return cached;
-  }
-
-  private static Response build() {
-    String style = uPlot("dist/uPlot.min.css") + resource("page.css");
-    String charts = "/*\n%s*/\n%s".formatted(uPlot("LICENSE"), uPlot("dist/uPlot.iife.min.js"));
-    String script =
-        SCRIPTS.stream()
-            .map(name -> resource("page/" + name))
-            .collect(Collectors.joining("\n", "\n", ""));
+  Response build() {
     String html =
-        resource("page.html")
-            .replace("@STYLE@", style)
-            .replace("@UPLOT@", charts)
-            .replace("@SCRIPT@", script);
+        template.replace("@STYLE@", style).replace("@UPLOT@", charts).replace("@SCRIPT@", script);
     String policy =
         "default-src 'none'; connect-src 'self'; img-src data:; style-src %s; script-src %s %s;"
                 .formatted(hash(style), hash(charts), hash(script))
