@@ -130,7 +130,8 @@ def add_a_relay(site: Deployment) -> None:
     for relay in site.relays:
         await_metric(relay, 9443, "beacon_replicas ", 3)
     check = site.app.run("beacon check")
-    assert "relay relay4.example.com" in check and check.endswith("Callers are served. Nothing is degraded.\n"), check
+    assert "relay relay4.example.com" in check, check
+    assert check.splitlines()[-1].startswith("Callers are served, as far as tested. Not tested: whether "), check
     assert "this host has no broker or bridge" in site.spare_relay.attempt("beacon check").stdout
 
 

@@ -147,7 +147,8 @@ public final class CheckCommand implements Subcommand {
             Report.Kind.PROGRAM,
             BuildInfo.sha256(),
             "on this host: version %s, commit %s".formatted(build.version(), build.commit())));
-    return new CheckConclusion(new Report(sections, roots, path.reach()), role, process);
+    return new CheckConclusion(
+        new Report(UntestedServices.addTo(sections), roots, path.reach()), role, process);
   }
 
   private static Section configuration(OptionValues values, List<Path> files) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
@@ -14,7 +15,8 @@ import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
-/// The last line of `beacon check`: whether callers are served, and what is degraded.
+/// The last line of `beacon check`: whether callers are served, what is degraded, and what was not
+/// tested.
 ///
 /// @param role null on a host without an endpoint
 /// @param process null if the check has no line about the running process
@@ -64,13 +66,7 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
     }
     if (!reach.hasAll()) {
       return "Callers of %s %s served%s with these options, but the others can be.%s"
-          .formatted(
-              few(
-                  reach.unserved().stream()
-                      .map(name -> name.isEmpty() ? "the default service" : name)),
-              areNot,
-              through,
-              failed);
+          .formatted(services(reach.unserved().stream()), areNot, through, failed);
     }
     if (hasFailed(Hop.ANSWERS)) {
       return "Callers of %s wait, and get no answer.%s".formatted(silent(Status.FAIL), failed);
@@ -83,20 +79,51 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
       return "The path works, but callers of %s wait: for long polls, or for a service that hangs.%s"
           .formatted(silent(Status.WARN), degraded);
     }
-    String fine =
-        isRunning
-            ? " Nothing is degraded."
-            : " No hop is degraded. Only --admin shows waiting callers.";
+    String untested =
+        untested(isRunning ? "" : "the running %s, without --admin".formatted(subject));
+    String condition =
+        !isRunning
+            ? " if the %s runs with these options".formatted(subject)
+            : untested.isEmpty() ? "" : ", as far as tested";
+    String findings = degraded + untested;
     return "Callers are served%s%s.%s"
-        .formatted(
-            through,
-            isRunning ? "" : " if the %s runs with these options".formatted(subject),
-            degraded.isEmpty() ? fine : degraded);
+        .formatted(through, condition, findings.isEmpty() ? " Nothing is degraded." : findings);
   }
 
-  /// The services that answer nobody.
+  /// @param more what has no line; may be empty
+  /// @return a sentence after a space; empty if everything was tested
+  private String untested(String more) {
+    String services = silent(Status.SKIP);
+    // A fault is named already, and stands for the hops behind it.
+    String hops =
+        few(
+            report.sections().stream()
+                .filter(section -> section.lines().stream().noneMatch(CheckConclusion::isDegraded))
+                .flatMap(
+                    section ->
+                        section.lines().stream()
+                            .filter(
+                                line -> line.status() == Status.SKIP && line.hop() != Hop.ANSWERS)
+                            .map(line -> nameOf(section, line))));
+    boolean isOne =
+        report.lines(Status.SKIP).filter(line -> line.hop() == Hop.ANSWERS).count() == 1;
+    String answers =
+        services.isEmpty() ? "" : "whether %s %s".formatted(services, isOne ? "answers" : "answer");
+    String all =
+        Stream.of(answers, hops, more)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining("; "));
+    return all.isEmpty() ? "" : " Not tested: %s.".formatted(all);
+  }
+
+  /// The services whose line `answers` has this status.
   private String silent(Status status) {
-    return few(report.lines(status).filter(line -> line.hop() == Hop.ANSWERS).map(Line::service));
+    return services(
+        report.lines(status).filter(line -> line.hop() == Hop.ANSWERS).map(Line::service));
+  }
+
+  private static String services(Stream<String> names) {
+    return few(names.map(name -> name.isEmpty() ? "the default service" : name));
   }
 
   private boolean hasFailed(Hop hop) {

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.terminal.WrappedText;
+import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report;
@@ -97,7 +98,8 @@ final class CheckOutput {
                 "ok",
                 report.lines(Status.FAIL).findAny().isEmpty(),
                 "complete",
-                report.lines(Status.SKIP).findAny().isEmpty() && !report.roots().isEmpty(),
+                report.lines(Status.SKIP).allMatch(line -> line.hop() == Hop.ANSWERS)
+                    && !report.roots().isEmpty(),
                 "conclusion",
                 safe(conclusion.text()),
                 "lines",

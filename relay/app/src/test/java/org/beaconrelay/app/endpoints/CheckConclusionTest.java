@@ -16,6 +16,7 @@ import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class CheckConclusionTest {
   private static final Reach NO_SERVICE = new Reach(List.of(), List.of("db"), true);
@@ -44,6 +45,55 @@ final class CheckConclusionTest {
   @Test
   void aBrokenPathServesNobody() {
     assertThat(afterFailureOf(Hop.PAIRING, NO_SERVICE)).startsWith("Callers are not served");
+  }
+
+  private static Line line(Hop hop, String bridge, String service, Status status) {
+    return new Line(hop, bridge, service, status, 0, "", "");
+  }
+
+  /// Beside a broker that runs and is ready.
+  private static String after(Line... lines) {
+    ProcessCheck.Result process =
+        new ProcessCheck("broker", new InetSocketAddress(1))
+            .judge(
+                new ProcessStatus(
+                    "broker", true, List.of(), List.of(), List.of(), true, false, Map.of()));
+    List<Section> path = List.of(new Section("relay a", List.of(lines)));
+    Report report = new Report(UntestedServices.addTo(path), List.of(), EACH_SERVICE);
+    return new CheckConclusion(report, Role.BROKER, process).text();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SERVICE_TLS", "HEALTH"})
+  void onlyAServiceThatHasAnsweredTheCheckIsTested(Hop test) {
+    Line connected = line(Hop.SERVICE, "1", "db", Status.OK);
+    Line answered = line(test, "1", "db", Status.OK);
+    String untested = "Callers are served, as far as tested. Not tested: whether %s answers.";
+
+    assertThat(after(connected, answered)).isEqualTo("Callers are served. Nothing is degraded.");
+    assertThat(after(connected)).isEqualTo(untested.formatted("db"));
+    assertThat(after(connected, answered, line(Hop.SERVICE, "1", "ssh", Status.OK)))
+        .isEqualTo(untested.formatted("ssh"));
+    assertThat(after(connected, answered, line(Hop.SERVICE, "2", "db", Status.OK)))
+        .isEqualTo(untested.formatted("db"));
+  }
+
+  @Test
+  void namesAServiceThatHasNoName() {
+    assertThat(after(line(Hop.SERVICE, "", "", Status.OK)))
+        .endsWith("Not tested: whether the default service answers.");
+  }
+
+  @Test
+  void namesAHopThatWasSkipped() {
+    assertThat(after(line(Hop.LIST_AGE, "", "", Status.SKIP)))
+        .isEqualTo("Callers are served, as far as tested. Not tested: relay a (list-age).");
+  }
+
+  @Test
+  void aFailureStandsForTheHopsBehindIt() {
+    assertThat(after(line(Hop.TCP, "", "", Status.FAIL), line(Hop.PROOF, "", "", Status.SKIP)))
+        .isEqualTo("Callers are served. Degraded: relay a (tcp).");
   }
 
   @ParameterizedTest

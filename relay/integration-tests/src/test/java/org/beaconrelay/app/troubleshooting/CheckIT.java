@@ -168,8 +168,8 @@ final class CheckIT {
         .containsPattern("(?m)^program +[0-9a-f]{64}$")
         .endsWith(
             "\n"
-                + "Callers are served if the broker runs with these options. No hop is degraded."
-                + " Only --admin shows waiting callers.");
+                + "Callers are served if the broker runs with these options. Not tested: the"
+                + " running broker, without --admin.");
   }
 
   // ---- each hop, broken
@@ -268,9 +268,10 @@ final class CheckIT {
         check(invitation, "--relay=" + unused(), relayOption())
             .assertFails(UNAVAILABLE, "tcp", "connection refused", "firewall");
 
-    assertThat(result.hops("skip")).startsWith("outer-tls").endsWith("service");
+    assertThat(result.hops("skip")).startsWith("outer-tls").endsWith("service", "answers");
     assertThat(result.conclusion())
-        .matches("Callers are served if .*\\. Degraded: relay [\\d.:]+ \\(tcp\\)\\.");
+        .matches(
+            "Callers are served if .*\\. Degraded: relay [\\d.:]+ \\(tcp\\)\\. Not tested: .*");
     assertThat(check(invitation, "--relay=" + unused()).conclusion())
         .startsWith("Callers are not served with these options. Failed: relay ");
     assertThat(result.hops("ok")).endsWith("service");
@@ -291,7 +292,8 @@ final class CheckIT {
         .startsWith("Callers may not be served: the path works, but no broker runs");
     try (BeaconProcess broker = run(join(List.of("broker"), options))) {
       broker.awaitReady();
-      assertThat(check(options).conclusion()).startsWith("Callers are served. Degraded: relay ");
+      assertThat(check(options).conclusion())
+          .startsWith("Callers are served, as far as tested. Degraded: relay ");
     }
   }
 
@@ -526,7 +528,7 @@ final class CheckIT {
     assertThat(check(once, identity("once")).assertPasses().hops("ok"))
         .contains("service")
         .doesNotContain("enrolment");
-    assertThat(check(identity("once")).assertPasses().hops("skip")).isEmpty();
+    assertThat(check(identity("once")).assertPasses().hops("skip")).containsOnly("answers");
 
     assertThat(contents(directory)).isEqualTo(kept);
     assertThat(brokers()).containsPattern("once +enrolled ");

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class SilentServiceIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final String UNTESTED =
+      "Callers are served.*, as far as tested\\. Not tested: whether .* answers\\.";
 
   @TempDir private Path folder;
 
@@ -61,10 +63,7 @@ final class SilentServiceIT {
         poll.getOutputStream().write('?');
         Thread.sleep(3_000);
         for (List<String> options : List.of(bridge, broker)) {
-          Patience.until(
-              PATIENCE,
-              "no fault",
-              () -> check(options).conclusion().endsWith("Nothing is degraded."));
+          Patience.until(PATIENCE, "no fault", () -> check(options).conclusion().matches(UNTESTED));
         }
 
         running.acquire();
