@@ -97,11 +97,14 @@ final class StoredIdentitiesIT {
       Outcome listed = site.command("brokers").with(options).start().awaitEnd();
 
       assertThat(listed.exitCode()).as(listed.err()).isZero();
-      // The release has no last column.
-      assertThat(listed.out().replaceAll("(?m) (RELAY OPTIONS|unknown)$", ""))
+      String expected = Files.readString(identity.file(site, identity.name() + ".brokers"));
+      // Releases before 0.7.0 have no last column.
+      assertThat(
+              expected.contains("RELAY OPTIONS")
+                  ? listed.out()
+                  : listed.out().replaceAll("(?m) (RELAY OPTIONS|unknown)$", ""))
           .contains("member", "reusable", "revoked", "unused", "withdrawn")
-          .isEqualToNormalizingWhitespace(
-              Files.readString(identity.file(site, identity.name() + ".brokers")));
+          .isEqualToNormalizingWhitespace(expected);
       if (Files.exists(identity.file(site, "ca.pem"))) {
         Outcome ca =
             Outcome.of(Stream.concat(Stream.of("ca"), options.stream()).toArray(String[]::new));
