@@ -2,8 +2,8 @@
 """Builds the last release from the history, and runs it beside this checkout. Ends with exit code 1 at the first
 difference.
 
-A check is `take-over`, or a mixture: the roles that the release has, such as `relay+broker`. Needs git, openssl and
-vault. "The last release" in CONTRIBUTING.md says what they do.
+A check is `take-over`, `names`, or a mixture: the roles that the release has, such as `relay+broker`. Needs git,
+openssl and vault. "The last release" in CONTRIBUTING.md says what they do.
 """
 
 from __future__ import annotations
@@ -29,7 +29,9 @@ from lib.vault import LOGIN, Vault
 CI = PERF.parent / ".ci"
 ROLES = ("relay", "bridge", "broker")
 TAKE_OVER = "take-over"
-CHECKS = [*("+".join(roles) for count in (1, 2) for roles in itertools.combinations(ROLES, count)), TAKE_OVER]
+NAMES = "names"
+MIXTURES = ["+".join(roles) for count in (1, 2) for roles in itertools.combinations(ROLES, count)]
+CHECKS = [*MIXTURES, TAKE_OVER, NAMES]
 # Brokers renew after half of it. The other half is the reserve for a busy host.
 LIFETIME = "--certificate-lifetime=50s"
 
@@ -80,22 +82,23 @@ def check_mixture(release: Sequence[str], roles: list[str], site: Site, service:
     require(lists == 2 * [[[member.name, "revoked"], ["pod", "enrolled"]]], f"the lists of brokers are {lists}")
 
 
+def as_unit(site: Site, role: str, launcher: Sequence[str]) -> list[str]:
+    os.makedirs(runtime := f"{site.folder}/run-{role}", exist_ok=True)
+    return ["env", f"RUNTIME_DIRECTORY={runtime}", *launcher]
+
+
 def check_take_over(release: Sequence[str], site: Site, service: Service) -> None:
     """Upgrades each process and rolls it back, with its files and an open connection."""
-
-    def as_unit(role: str, launcher: Sequence[str]) -> list[str]:
-        os.makedirs(runtime := f"{site.folder}/run-{role}", exist_ok=True)
-        return ["env", f"RUNTIME_DIRECTORY={runtime}", *launcher]
-
-    site.add_relay("--connection-log=connections.log", "--drain-timeout=1s", launcher=as_unit("relay", release))
-    site.add_bridge("--service", service.address, "--access-log=access.log", launcher=as_unit("bridge", release))
-    address = site.address(site.add_broker(launcher=as_unit("broker", release)))
+    site.add_relay("--connection-log=connections.log", "--drain-timeout=1s", launcher=as_unit(site, "relay", release))
+    site.add_bridge("--service", service.address, "--access-log=access.log",
+                    launcher=as_unit(site, "bridge", release))  # fmt: skip
+    address = site.address(site.add_broker(launcher=as_unit(site, "broker", release)))
     for launcher in THIS_CHECKOUT, release:
         for role, parts in ("bridge", site.bridges), ("broker", site.brokers), ("relay", site.relays):
             old = parts[-1]
             with service.connect(address) as (caller, served):
                 parts.append(Part(site.folder, f"{role}-{len(parts)}", *old.arguments,
-                                  launcher=as_unit(role, launcher)))  # fmt: skip
+                                  launcher=as_unit(site, role, launcher)))  # fmt: skip
                 transfer(caller, served)
                 half_close(caller, served)
             await_end(old)
@@ -107,6 +110,34 @@ def check_take_over(release: Sequence[str], site: Site, service: Service) -> Non
         count = len(records(site, log))
         said = site.run("retention", "--connection-log", log, launcher=release)
         require(bool(re.search(rf"^kept +{count} records", said, re.M)), f"{log} has {count} records, but: {said}")
+
+
+def check_names(release: Sequence[str], site: Site, service: Service) -> None:
+    """Upgrades a bridge with one named service, and then an invited broker whose listener lacks that name."""
+
+    def upgrade(role: str, parts: list[Part], arguments: Sequence[str]) -> None:
+        old = parts[-1]
+        with service.connect(address) as (caller, served):
+            parts.append(Part(site.folder, f"new-{role}", *arguments, launcher=as_unit(site, role, THIS_CHECKOUT)))
+            transfer(caller, served)
+            half_close(caller, served)
+        await_end(old)
+        service.check(address)
+
+    site.add_relay(launcher=release)
+    bridge = site.add_bridge("--service", f"vault={service.address}", launcher=as_unit(site, "bridge", release))
+    invitation = site.run("invite", "app", "--services=vault", *site.bridge_identity, launcher=release).strip()
+    broker = site.add_broker(invitation=invitation, launcher=as_unit(site, "broker", release))
+    address = site.address(broker)
+    upgrade("bridge", site.bridges, bridge.arguments)
+    require(any("broker app has a --listen without a name" in line for line in site.bridges[-1].said()),
+            "the bridge does not name the broker")  # fmt: skip
+
+    refused = subprocess.run([*as_unit(site, "broker", THIS_CHECKOUT), *broker.arguments], cwd=site.folder,
+                             capture_output=True, text=True, timeout=2 * PATIENCE_S)  # fmt: skip
+    require(refused.returncode != 0 and "Write --listen ADDRESS=vault" in refused.stderr, refused.stderr)
+    service.check(address)
+    upgrade("broker", site.brokers, [re.sub("^--listen=.*", r"\g<0>=vault", word) for word in broker.arguments])
 
 
 def main() -> None:
@@ -126,9 +157,11 @@ def main() -> None:
         release = [f"{folder}/checkout/beacon"]
         build(*release)
         for check in checks:
-            with Service() as service, Site(enrols=True, replicas=0 if check == TAKE_OVER else 2) as site:
+            with Service() as service, Site(enrols=True, replicas=2 if check in MIXTURES else 0) as site:
                 if check == TAKE_OVER:
                     check_take_over(release, site, service)
+                elif check == NAMES:
+                    check_names(release, site, service)
                 else:
                     with Vault(site.folder, site.free_port()) as vault:
                         check_mixture(release, check.split("+"), site, service, vault)

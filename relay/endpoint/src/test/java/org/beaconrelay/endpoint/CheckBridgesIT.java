@@ -188,12 +188,12 @@ final class CheckBridgesIT extends ClosesParts {
   }
 
   @Test
-  void withCertificateFilesAListenerHasToNameANamedService() throws Exception {
+  void aListenerHasToNameANamedService() throws Exception {
     bridge(tcp("db", up));
 
     assertThat(check("").lines(Status.FAIL))
         .singleElement()
-        .satisfies(line -> assertThat(line.advice()).endsWith("--listen ADDRESS=db"));
+        .satisfies(line -> assertThat(line.advice()).startsWith("Write --listen ADDRESS=db"));
     assertThat(faults(check("db"))).isEmpty();
   }
 

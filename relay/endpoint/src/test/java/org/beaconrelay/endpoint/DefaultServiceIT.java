@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 final class DefaultServiceIT extends ClosesParts {
   private static final int FIRST = 1;
   private static final int DB = 2;
+  private static final String ASKS_FOR_DEFAULT = "broker a: it asks for the default service";
 
   private final RelayFixture relay = keep(RelayFixture.withoutProof());
   private final TestServer first = keep(saying(FIRST));
@@ -46,7 +47,6 @@ final class DefaultServiceIT extends ClosesParts {
   private final Queue<AccessEvent.What> log = new ConcurrentLinkedQueue<>();
 
   private Set<String> earlier = Set.of();
-  private boolean isInvited = true;
 
   DefaultServiceIT() throws Exception {}
 
@@ -99,7 +99,6 @@ final class DefaultServiceIT extends ClosesParts {
             Map.of(),
             relay.trust(),
             IDENTITIES.brokerIdentity(),
-            isInvited,
             Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
             SocketAccess.DEFAULT,
             wait,
@@ -149,13 +148,6 @@ final class DefaultServiceIT extends ClosesParts {
     assertThat(first.accepted()).isZero();
     assertThat(log).extracting("reason").containsOnly("not_allowed");
     bridgeSaid.awaitProblem("it may not use the service \"%s\"".formatted(port));
-  }
-
-  @Test
-  void aBrokerThatIsLimitedToOneOtherServiceGetsThatOne() throws Exception {
-    startBridge("db");
-
-    assertThat(call(broker(""), 0)).isEqualTo(DB);
   }
 
   @Test
@@ -230,76 +222,28 @@ final class DefaultServiceIT extends ClosesParts {
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThat(db.accepted()).isEqualTo(accepted);
-    brokerSaid.awaitProblem("the default service %s, but a bridge offers only db".formatted(port));
+    brokerSaid.awaitProblem("Write --listen ADDRESS=db");
+    bridgeSaid.awaitProblem(ASKS_FOR_DEFAULT);
+    assertThat(broker.status().fault()).as("the callers of db need this broker").isEmpty();
     Patience.until(
         WAIT,
         "the status names the cause",
         () -> broker.status().serviceFault("").contains("no bridge has the default service"));
   }
 
+  /// Such a bridge sends the same as one of 0.7.0, and would answer an empty name with `db`.
   @Test
-  void aNewBrokerDoesNotGetTheServiceThatIsLeft() throws Exception {
-    earlier = Set.of(port, "db");
+  void anOnlyServiceWithANameIsNotTheDefault() throws Exception {
     startBridge(List.of(tcp("db", db)), 10);
     Broker broker = broker(Duration.ofSeconds(2), "", "db");
+    brokerSaid.awaitProblem("Write --listen ADDRESS=db");
     awaitAnswer(broker, 1, DB);
     int accepted = db.accepted();
 
+    assertThat(broker.status().fault()).contains("Write --listen ADDRESS=db");
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThat(db.accepted()).isEqualTo(accepted);
-    brokerSaid.awaitProblem("If it does, write --listen ADDRESS=db");
-    bridgeSaid.awaitProblem("If it does, write --listen ADDRESS=db");
-    assertThat(broker.status().fault()).as("the callers of db need this broker").isEmpty();
-  }
-
-  @Test
-  void aBrokerGetsTheNamedServiceThatItHasAlwaysHad() throws Exception {
-    earlier = Set.of("db");
-    startBridge(List.of(tcp("db", db)), 10);
-
-    assertThat(call(broker(""), 0)).isEqualTo(DB);
-    assertThat(brokerSaid.problems()).isEmpty();
-  }
-
-  @Test
-  void theCallersOfANamedServiceDoNotGetALaterDefault() throws Exception {
-    earlier = Set.of("db");
-    startBridge();
-    Broker broker = broker(Duration.ofSeconds(2), "", port);
-    awaitAnswer(broker, 1, FIRST);
-
-    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
-    bridgeSaid.awaitProblem("it had a named one before");
-  }
-
-  @Test
-  void theCallersOfANamedServiceGetALaterDefaultWithItsAddress() throws Exception {
-    earlier = Set.of("db");
-    startBridge(List.of(tcp("db", db), tcp("", db), tcp("first", first)), 10);
-
-    assertThat(call(broker(""), 0)).isEqualTo(DB);
-  }
-
-  @Test
-  void aBrokerThatHasHadOthersGetsTheDefault() throws Exception {
-    earlier = Set.of("8200", "db");
-    startBridge(List.of(tcp("", first)), 10);
-
-    assertThat(call(broker(""), 0)).isEqualTo(FIRST);
-  }
-
-  @Test
-  void aBrokerWithCertificateFilesGetsNoNamedServiceAndIsNotReady() throws Exception {
-    isInvited = false;
-    startBridge(List.of(tcp("db", db)), 10);
-    Broker broker = broker(Duration.ofSeconds(2), "", "db");
-    awaitAnswer(broker, 1, DB);
-    int accepted = db.accepted();
-
-    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
-    assertThat(db.accepted()).isEqualTo(accepted);
-    Patience.until(
-        WAIT, "it is not ready", () -> broker.status().fault().contains("--listen ADDRESS=db"));
+    bridgeSaid.awaitProblem(ASKS_FOR_DEFAULT);
 
     startBridge(List.of(tcp("", first)), 10);
     awaitAnswer(broker, 0, FIRST);
@@ -307,8 +251,68 @@ final class DefaultServiceIT extends ClosesParts {
   }
 
   @Test
-  void aBrokerWithCertificateFilesIsReadyIfItNamesTheService() throws Exception {
-    isInvited = false;
+  void aBrokerIsNotReadyIfAllServicesHaveNames() throws Exception {
+    startBridge(List.of(tcp("db", db), tcp("first", first)), 10);
+    Broker broker = broker("", "db");
+    awaitAnswer(broker, 1, DB);
+
+    assertThat(broker.status().fault()).contains("ADDRESS=NAME with one of db, first");
+  }
+
+  @Test
+  void aBrokerIsNotReadyIfItsListLacksTheDefault() throws Exception {
+    startBridge(List.of(tcp("db", db), tcp("", first)), 10, "db");
+    Broker broker = broker(Duration.ofSeconds(2), "", "db");
+    awaitAnswer(broker, 1, DB);
+
+    assertThat(broker.status().fault()).contains("no default service");
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    assertThat(first.accepted()).isZero();
+    bridgeSaid.awaitProblem("it may not use the service \"%s\"".formatted(port));
+  }
+
+  /// Asks with an empty name, whatever the bridge offers, as an invited broker of 0.7.0 does.
+  private RawPeer askWithoutAName() throws Exception {
+    RawPeer broker =
+        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION));
+    broker.greet();
+    broker.send(RawPeer.open(1, 0));
+    return broker;
+  }
+
+  @Test
+  void anOlderBrokerKeepsTheNamedServiceThatItHasHad() throws Exception {
+    earlier = Set.of("db");
+    startBridge(List.of(tcp("db", db)), 10);
+
+    askWithoutAName().await(RawPeer.OPENED);
+
+    bridgeSaid.awaitProblem("broker a has a --listen without a name, which still gets \"db\"");
+  }
+
+  @Test
+  void anOlderBrokerDoesNotGetTheServiceThatIsLeft() throws Exception {
+    earlier = Set.of(ServiceOffer.listedDefault(port), "db");
+    startBridge(List.of(tcp("db", db)), 10);
+
+    askWithoutAName().await(RawPeer.REFUSED);
+
+    assertThat(db.accepted()).isZero();
+    bridgeSaid.awaitProblem(ASKS_FOR_DEFAULT);
+  }
+
+  @Test
+  void isReachedWhateverTheBrokerHasHadBefore() throws Exception {
+    earlier = Set.of("db");
+    startBridge();
+
+    assertThat(call(broker(""), 0)).isEqualTo(FIRST);
+    assertThat(brokerSaid.problems()).isEmpty();
+    assertThat(bridgeSaid.problems()).isEmpty();
+  }
+
+  @Test
+  void aBrokerIsReadyIfItNamesTheService() throws Exception {
     startBridge(List.of(tcp("db", db)), 10);
     Broker broker = broker("db");
 
@@ -318,10 +322,11 @@ final class DefaultServiceIT extends ClosesParts {
 
   @Test
   void aNameThatLooksLikeAPortMakesNoDefault() throws Exception {
+    earlier = Set.of(ServiceOffer.listedDefault(port));
     Broker broker = brokerAfterChangeTo(tcp("0", db));
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
-    brokerSaid.awaitProblem("but a bridge offers only 0");
+    brokerSaid.awaitProblem("Write --listen ADDRESS=0");
     assertThat(db.accepted()).isZero();
   }
 

@@ -112,7 +112,6 @@ public final class EndpointFixture implements AutoCloseable {
         Map.of(),
         trust,
         identity,
-        /* isInvited= */ true,
         listen,
         SocketAccess.DEFAULT,
         waitTimeout,

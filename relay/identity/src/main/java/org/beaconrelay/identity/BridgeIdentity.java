@@ -72,7 +72,6 @@ public abstract class BridgeIdentity {
 
   private final CertificateAuthority authority;
   private volatile long readNs;
-  private volatile @Nullable ServiceHistory history;
 
   protected BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
     this.authority = new CertificateAuthority(ca, clock);
@@ -227,24 +226,6 @@ public abstract class BridgeIdentity {
   }
 
   // ---- the bridge
-
-  /// Like [#readOffered], and renews the [#history]. [OfferedServices] calls it after each refresh.
-  final String loadOffered() throws IOException {
-    String text = readOffered();
-    history = ServiceHistory.of(text);
-    return text;
-  }
-
-  /// As it was loaded last, so that an admission reads nothing.
-  ///
-  /// @throws IOException if it could never be loaded. Without it, a listener without a name could
-  ///   get another service than before.
-  final ServiceHistory history() throws IOException {
-    if (history == null) {
-      loadOffered();
-    }
-    return Objects.requireNonNull(history);
-  }
 
   /// The certificate of the bridge CA in PEM form, without its key.
   public String caPem() {
@@ -504,7 +485,7 @@ public abstract class BridgeIdentity {
       throw new PkiException(
           "no bridge has recorded its services yet. Name the services, or upgrade a bridge first");
     }
-    ServiceHistory latest = ServiceHistory.of(readOffered());
+    String saved = readOffered();
     long nowMs = clock.millis();
     changeNamed(
         Set.copyOf(names),
@@ -513,7 +494,11 @@ public abstract class BridgeIdentity {
                 ? broker.withServices(
                     broker
                         .serviceList()
-                        .changedTo(allowed, offered, latest.meantBy(broker.serviceList()), nowMs))
+                        .changedTo(
+                            allowed,
+                            offered,
+                            OldListeners.meantBy(broker.serviceList(), saved),
+                            nowMs))
                 : broker);
     return requireNamed(names);
   }

@@ -72,6 +72,9 @@ public final class InvitedBrokers implements BrokerRules {
 
   private final AtomicBoolean isReadOnly = new AtomicBoolean();
 
+  /// Read only once, because what [OldListeners] needs of it does not change.
+  private volatile @Nullable String offered;
+
   /// For an identity that is not in a store.
   public InvitedBrokers(
       BridgeIdentity identity, Duration lifetime, InstantSource clock, Consumer<String> log) {
@@ -133,7 +136,12 @@ public final class InvitedBrokers implements BrokerRules {
   public Guest admit(X509Certificate certificate) throws IOException {
     InvitedBroker broker = requireAccess(certificate);
     ServiceList list = broker.serviceList();
-    return new Guest(broker.name(), list.allowed(), identity.history().meantBy(list));
+    String saved = offered;
+    if (saved == null) {
+      saved = identity.readOffered();
+      offered = saved;
+    }
+    return new Guest(broker.name(), list.allowed(), OldListeners.meantBy(list, saved));
   }
 
   private InvitedBroker requireAccess(X509Certificate certificate) throws IOException {

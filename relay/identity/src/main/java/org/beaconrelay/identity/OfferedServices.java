@@ -24,6 +24,9 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 public final class OfferedServices {
   private static final String ASKED = "?";
 
+  /// In the words of [OldListeners]. Bridges of 0.7.0 need them, also after a rollback.
+  private static final String NUMBERED = "#";
+
   /// In place of the services of an invitation: its broker [InvitedBroker#awaitsServices].
   static final SortedSet<String> NOT_YET_KNOWN =
       Collections.unmodifiableSortedSet(new TreeSet<>(Set.of(ASKED)));
@@ -101,7 +104,7 @@ public final class OfferedServices {
           words -> {
             Set<String> others = new TreeSet<>(words);
             others.removeIf(
-                word -> own.contains(word) || word.endsWith(ASKED) || ServiceHistory.isWord(word));
+                word -> own.contains(word) || word.endsWith(ASKED) || word.contains(NUMBERED));
             words.removeAll(others);
             others.forEach(word -> words.add(word + ASKED));
           });
@@ -122,14 +125,12 @@ public final class OfferedServices {
           Set<String> words = wordsOf(text).collect(Collectors.toCollection(TreeSet::new));
           own.forEach(word -> words.remove(word + ASKED));
           words.addAll(own);
-          ServiceHistory.record(own, words);
           editor.accept(words);
           return String.join(" ", words) + "\n";
         };
-    String saved = identity.loadOffered();
+    String saved = identity.readOffered();
     if (!change.apply(saved).equals(saved)) { // else it needs no request, and no writable disk
       identity.changeOffered(change);
-      identity.loadOffered();
     }
   }
 

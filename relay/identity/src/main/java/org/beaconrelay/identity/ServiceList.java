@@ -22,7 +22,7 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 /// All is in this line because version 0.6.0 refuses a record with a further one. It takes each
 /// word for a name, so it writes them back as they are, and never allows more than they mean.
 public record ServiceList(SortedSet<String> words) {
-  private static final String ALL = "*";
+  static final String ALL = "*";
   private static final String CHANGED = "@";
   private static final String MEANT = "~";
 
@@ -72,7 +72,7 @@ public record ServiceList(SortedSet<String> words) {
         .orElse(0);
   }
 
-  /// What the broker's listeners without a name can have reached before the list was changed.
+  /// What [OldListeners] can have reached before the list was changed.
   SortedSet<String> meantBefore() {
     return words.stream()
         .filter(word -> word.startsWith(MEANT))

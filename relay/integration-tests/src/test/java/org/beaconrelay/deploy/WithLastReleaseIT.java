@@ -21,8 +21,8 @@ final class WithLastReleaseIT {
 
   @Test
   @Tag("system")
-  void worksInTheOtherMixtures() throws Exception {
-    check("relay", "broker", "relay+bridge", "bridge+broker");
+  void worksInTheOtherMixturesAndForAListenerWithoutAName() throws Exception {
+    check("relay", "broker", "relay+bridge", "bridge+broker", "names");
   }
 
   private static void check(String... checks) throws Exception {

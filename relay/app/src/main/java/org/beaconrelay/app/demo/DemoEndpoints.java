@@ -68,7 +68,6 @@ record DemoEndpoints(
         Map.of(),
         pinsOf(relays),
         ofBroker,
-        /* isInvited= */ false,
         List.of(new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "")),
         SocketAccess.DEFAULT,
         TIMEOUT,

@@ -171,7 +171,7 @@ record BridgeConfig(
     RelayPublisher publisher =
         new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
     OfferedServices offered = new OfferedServices(own, settings.services());
-    // An identity never forgets a service, so a restart that fails must record none.
+    // Invitations would list them, so a restart that fails must record no service.
     takeOver.afterCommit(() -> publish(offered, terminal));
     if (takeOver.earlier() == null) {
       publisher.propose();

@@ -65,7 +65,6 @@ record BrokerConfig(
                 membership == null
                     ? endpoint.identities().getFirst()
                     : membership.identity(Instant.now()),
-                isInvited,
                 listen,
                 new SocketAccess(
                     values.find(BrokerOptions.SOCKET_MODE),

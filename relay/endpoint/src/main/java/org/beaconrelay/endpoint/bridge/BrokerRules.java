@@ -19,8 +19,8 @@ public interface BrokerRules {
   /// @param name what its operator calls it; empty if it has no name
   /// @param services those that it may use; empty for all. Each is a name, or a
   ///   [org.beaconrelay.endpoint.tunnel.ServiceOffer#listedDefault].
-  /// @param earlier the names of all services that it could use at some time, at any bridge. A
-  ///   listener without a name may be meant for one of them, so it gets no other named service.
+  /// @param earlier what a listener without a name can have reached, if the broker is of 0.7.0.
+  ///   Such a listener gets no other named service.
   record Guest(String name, Set<String> services, Set<String> earlier) {
     public Guest(String name, Set<String> services) {
       this(name, services, Set.of());

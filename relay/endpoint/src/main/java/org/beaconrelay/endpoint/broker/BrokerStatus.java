@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.List;
 import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
-import org.beaconrelay.endpoint.broker.plan.DefaultService;
 import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.TunnelsByRelay;
@@ -36,7 +35,7 @@ record BrokerStatus(
         List.of(bridge.status()),
         plan.bridges().stream().map(this::statusOf).toList(),
         settings.listen().stream().map(Listener::service).distinct().toList(),
-        listenerFault(),
+        dialler.listenerFault(),
         Collections::emptySortedMap,
         tunnels.size(),
         plan.defersDials(),
@@ -48,20 +47,6 @@ record BrokerStatus(
         events.problems(),
         events.last(),
         dialler.access().endToEnd().expiring());
-  }
-
-  /// Keeps a broker from replacing one whose listener without a name gets a named service.
-  private String listenerFault() {
-    DefaultService service = plan.defaultService();
-    if (service.hasMetOne() || settings.listen().stream().noneMatch(l -> l.service().isEmpty())) {
-      return "";
-    }
-    return plan.bridges().stream()
-        .map(BridgeReport::offer)
-        .filter(service::isMistakenBy)
-        .findFirst()
-        .map(service::explain)
-        .orElse("");
   }
 
   /// Whether a listener leads nowhere.
@@ -76,7 +61,7 @@ record BrokerStatus(
         BridgeTag.format(bridge.tag()),
         stateOf(bridge),
         List.copyOf(bridge.offer().names()),
-        plan.defaultService().leadsTo("", bridge.offer()) ? bridge.offer().resolve("") : null,
+        bridge.offer().has("") ? bridge.offer().resolve("") : null,
         List.copyOf(bridge.notice().unreachable().names()),
         bridge.tunnels(),
         bridge.connections());

@@ -5,5 +5,5 @@ import java.net.SocketAddress;
 /// Where a broker accepts callers.
 ///
 /// @param address of IP or of a Unix domain socket; port 0 selects a free port
-/// @param service the name of the service behind it, empty for a bridge's only service
+/// @param service the name of the service behind it, empty for the default service
 public record Listener(SocketAddress address, String service) {}

@@ -147,9 +147,7 @@ public final class BrokerCheck {
 
   /// The [Verdict] decides later whether the offer is enough.
   private ServiceOffer checkServices(Accepted bridge, Lines lines) {
-    // Without a list of brokers, nobody knows which service a listener has had.
-    boolean needsName = settings.invited() == null && bridge.offer().fallsBackOnName();
-    ServiceOffer offer = needsName ? bridge.offer().byNameOnly() : bridge.offer();
+    ServiceOffer offer = bridge.offer();
     lines.ok(Hop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
     String connected = "the bridge has connected, through " + EndToEndTls.SHARED_ALPN;
     for (String service : offer.names()) {

@@ -101,17 +101,8 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
         wanted()
             .filter(name -> !offer.has(name) && !hasStandIn(visit, other -> other.offers(name)))
             .toList();
-    if (missing.contains("") && offer.needsName()) {
-      return line.with(
-          Status.FAIL,
-          "--listen names no service, so it is not certain that it means " + offer,
-          "If it does, write --listen ADDRESS=" + offer);
-    }
     if (missing.contains("")) {
-      return line.with(
-          Status.FAIL,
-          "--listen names no service, but the bridge offers several: " + offer,
-          "Write --listen ADDRESS=NAME, or give the bridge one --service without a name");
+      return line.with(Status.FAIL, ServiceOffer.NO_DEFAULT_PROBLEM, offer.adviceWithoutDefault());
     }
     if (!missing.isEmpty()) {
       return line.with(
@@ -123,10 +114,8 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     List<String> others = used.contains("") && offer.has("") ? otherDefaults(offer) : List.of();
     if (!others.isEmpty()) {
       // Each bridge can have the same service at another port.
-      boolean arePorts =
-          ServiceOffer.isPort(offer.resolve("")) && others.stream().allMatch(ServiceOffer::isPort);
       return line.with(
-          arePorts ? Status.WARN : Status.FAIL,
+          Status.WARN,
           "%s. A --listen without a name leads to %s here, and to %s at another bridge"
               .formatted(offer, offer.resolve(""), others.getFirst()),
           "Name the service in --service and --listen");

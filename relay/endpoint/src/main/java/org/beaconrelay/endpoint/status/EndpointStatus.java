@@ -130,13 +130,10 @@ public record EndpointStatus(
   public String serviceFault(String service) {
     boolean isOffered = bridges.stream().anyMatch(bridge -> bridge.offers(service));
     if (service.isEmpty()) {
-      if (!isOffered && bridges.stream().anyMatch(bridge -> bridge.services().size() == 1)) {
-        return "--listen names no service, and no bridge has the default service. For another one,"
-            + " write --listen ADDRESS=NAME";
-      }
       return isOffered
           ? "its service is down or unhealthy at every bridge"
-          : "--listen names no service, and no bridge has exactly one, or one without a name";
+          : "--listen names no service, and no bridge has the default service. For another one,"
+              + " write --listen ADDRESS=NAME";
     }
     return (isOffered
             ? "the service \"%s\" of --listen is down or unhealthy at every bridge"

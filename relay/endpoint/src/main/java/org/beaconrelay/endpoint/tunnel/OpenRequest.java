@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// On the wire: length of the name (1 byte), the name, length of the caller's address (0, 4 or 16;
 /// 1 byte), the address, and the caller's port (2 bytes; missing if there is no address).
 ///
-/// @param service name of the service, empty for the default or only one; otherwise up to 64
-///   letters, digits, dots, hyphens and underscores
+/// @param service name of the service, empty for the default one; otherwise up to 64 letters,
+///   digits, dots, hyphens and underscores
 /// @param caller address of the caller, null if it is not an IP address
 /// @param isTest whether the broker only asks if the service can be reached. That is a flag of
 ///   OPEN, and no part of the payload.

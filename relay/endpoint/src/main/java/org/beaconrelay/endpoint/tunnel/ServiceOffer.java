@@ -15,17 +15,24 @@ import java.util.stream.Stream;
 import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// The names of the services that a bridge offers: the payload of SERVICES. On the wire, each is
-/// its length (1 byte) and the name. An empty name follows that of the default service. An only
-/// service comes twice if it has to be asked for by its name.
+/// its length (1 byte) and the name. An empty name follows that of the default service, unless that
+/// is the only one: then its name, a port, tells it. An only service comes twice if the bridge
+/// refuses an empty name.
 ///
-/// @param defaultName the one of `names` that a broker gets if it names none; empty if there is no
-///   such service
+/// @param defaultName the one of `names` that is marked as the default service; else empty
 /// @param needsName whether an only service is closed to a broker that names none
 public record ServiceOffer(SortedSet<String> names, String defaultName, boolean needsName) {
   /// The number of names that always fit into the frame.
   public static final int MAX_SERVICES = 60;
 
   public static final ServiceOffer NONE = new ServiceOffer(List.of());
+
+  /// What a broker asks for if an empty name would get it another service than the default one. The
+  /// bridge then refuses the caller, and names the broker in its log.
+  public static final String NO_DEFAULT = "0";
+
+  public static final String NO_DEFAULT_PROBLEM =
+      "--listen names no service, and a bridge offers this broker no default service";
 
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
   private static final String DEFAULT = "default:";
@@ -49,14 +56,41 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
     this(new TreeSet<>(names), "");
   }
 
-  /// Whether a broker that asks for `name` gets a service. An empty name means the default service,
-  /// or else the only one.
+  /// Whether it has this service. An empty name means the default service.
   public boolean has(String name) {
+    return answers(name) && !(name.isEmpty() && fallsBackOnName());
+  }
+
+  /// Whether the bridge serves an OPEN with this name. For the invited brokers of 0.7.0, an empty
+  /// name can also get an only service that has a name.
+  public boolean answers(String name) {
     return names.contains(name)
         || (name.isEmpty() && (!defaultName.isEmpty() || (names.size() == 1 && !needsName)));
   }
 
-  /// The service that a broker gets if it asks for `name`, which this offer must have.
+  /// The request that a broker sends to this bridge for a caller.
+  public OpenRequest requestFor(OpenRequest wanted) {
+    return wanted.service().isEmpty() && fallsBackOnName()
+        ? new OpenRequest(NO_DEFAULT, wanted.caller())
+        : wanted;
+  }
+
+  /// The advice for a listener without a name, if this offer has no default service.
+  public String adviceWithoutDefault() {
+    String orDefault = "give a bridge a --service without a name, and allow it for this broker";
+    return switch (names.size()) {
+      case 0 -> "To use it, " + orDefault;
+      case 1 -> "Write --listen ADDRESS=%s, or %s".formatted(this, orDefault);
+      default -> "Write --listen ADDRESS=NAME with one of %s, or %s".formatted(this, orDefault);
+    };
+  }
+
+  /// The whole message for that case.
+  public String explainNoDefault() {
+    return NO_DEFAULT_PROBLEM + ". " + adviceWithoutDefault();
+  }
+
+  /// The service that a broker gets if it asks for `name`, which the bridge [#answers].
   public String resolve(String name) {
     if (!name.isEmpty()) {
       return name;
@@ -110,9 +144,9 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
     return new ServiceOffer(names, defaultName, defaultName.isEmpty() && names.size() == 1);
   }
 
-  /// Whether an empty name means an only service that has a name of its own.
-  public boolean fallsBackOnName() {
-    return defaultName.isEmpty() && has("") && !resolve("").isEmpty() && !isPort(resolve(""));
+  /// Whether the bridge answers an empty name with an only service that has a name of its own.
+  private boolean fallsBackOnName() {
+    return defaultName.isEmpty() && answers("") && !resolve("").isEmpty() && !isPort(resolve(""));
   }
 
   /// The services of this offer that are among `kept`.

@@ -58,6 +58,19 @@ final class ServiceOfferTest {
   }
 
   @Test
+  void anOnlyServiceIsTheDefaultOnlyIfItHasThePortAsItsName() throws ProtocolException {
+    OpenRequest unnamed = new OpenRequest("", null);
+    ServiceOffer byPort = read(new byte[] {1, '8'});
+    ServiceOffer named = read(new byte[] {1, 'd'});
+
+    assertThat(byPort.has("")).isTrue();
+    assertThat(byPort.requestFor(unnamed)).isEqualTo(unnamed);
+    assertThat(named.has("")).isFalse();
+    assertThat(named.answers("")).isTrue();
+    assertThat(named.answers(named.requestFor(unnamed).service())).isFalse();
+  }
+
+  @Test
   void anEmptyNameAtTheStartMarksNoOther() throws ProtocolException {
     assertThat(read(new byte[] {0, 1, 'd'})).isEqualTo(new ServiceOffer(List.of("", "d")));
   }

@@ -128,6 +128,29 @@ final class WithdrawnAccessIT extends TakeOverFixture {
     }
   }
 
+  /// `perf/compatibility names` begins with a broker of the last release.
+  @Test
+  void aBrokerThatLacksTheNameOfItsServiceReplacesNone() throws Exception {
+    String identity = folder.resolve("identity").toString();
+    replace("bridge", "--service", services("a"), "--identity", identity);
+    List<String> invite = List.of("invite", "app", "--reusable", "--identity", identity);
+    Path invitation = folder.resolve("invitation");
+    Files.writeString(invitation, BeaconProcess.start(List.of(), folder, invite).awaitEnd().out());
+    String named = "127.0.0.1:%d=a".formatted(brokerPort);
+    BeaconProcess first = replace("broker", "--invite", "@" + invitation, "--listen", named);
+    try (Socket open = call()) {
+      try (BeaconProcess unnamed = start("broker", "--invite", "@" + invitation)) {
+        unnamed.awaitErr("Write --listen ADDRESS=a");
+        call().close();
+        assertThat(first.err()).doesNotContain("another process takes");
+      }
+
+      replace("broker", "--invite", "@" + invitation, "--listen", named);
+      first.awaitErr("another process takes");
+      assertThat(CountingService.answers(open, 1)).isTrue();
+    }
+  }
+
   @Test
   void onlyARestartThatSucceedsRecordsItsServices() throws Exception {
     Path identity = folder.resolve("identity");

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A bridge process: the product's [BridgePlan], and what executes its commands.
 final class SimBridge extends SimProcess implements BridgeCommands {
-  static final String SERVICE = "store";
+  /// An only service that is called by a port is the default one.
+  static final String SERVICE = "8200";
 
   final BridgePlan plan;
   final String service;

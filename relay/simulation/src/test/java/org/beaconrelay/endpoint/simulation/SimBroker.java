@@ -42,7 +42,6 @@ final class SimBroker extends SimProcess implements BrokerCommands {
             settings.dialsAhead,
             settings.maxCallers,
             MAX_HANDSHAKES,
-            /* isInvited= */ true,
             settings.counters);
     this.plan = new BrokerPlan(loops, limits, this, this, memory, time.random.split());
     plan.onAccess();

@@ -78,8 +78,10 @@ final class BridgeRanking {
         if (drawback == Drawback.NONE && attempts.fullAt.contains(row.tag)) {
           drawback = Drawback.FULL;
         }
+        // A bridge that has lost its default service is asked once, so that it names this broker.
+        boolean isNews = attempts.service().isEmpty() && !row.wasAskedForDefault;
         if (drawback != Drawback.SERVICE_UNKNOWN
-            || (!attempts.hasWaited && !awaitsService(attempts))) {
+            || (!attempts.hasWaited && (isNews || !awaitsService(attempts)))) {
           choices.add(new Choice(row, drawback, false));
         }
       }

@@ -90,12 +90,13 @@ final class Dispatcher {
     events.onDecision(() -> BridgeRanking.explain(choices));
     attempts.begunMs = Math.min(attempts.begunMs, nowMs);
     row.lastCaller = ++count;
+    row.wasAskedForDefault |= attempts.service().isEmpty();
     if (mayWait) {
       row.mayWaitUntilMs = nowMs + Timeouts.ROOM_MS;
     }
     row.session.begin(
         attempts.caller.local,
-        row.defaultService.requestFor(attempts.caller.request, row.offer).toBytes(),
+        row.offer.requestFor(attempts.caller.request).toBytes(),
         mayWait,
         reason -> onRefused(attempts, row, mayWait ? nowMs : Alarm.NEVER, reason));
     if (!row.session.hasNumbers() || (mayWait && row.notice().isFull())) {
@@ -199,8 +200,8 @@ final class Dispatcher {
     if (attempts.service().isEmpty()
         && (reason == null || reason == RefuseReason.UNKNOWN_SERVICE)) {
       for (SessionRow row : sessions) {
-        if (row.defaultService.isMistakenBy(row.offer)) {
-          return row.defaultService.explain(row.offer);
+        if (!row.offers("") && !row.offer.names().isEmpty()) {
+          return row.offer.explainNoDefault();
         }
       }
     }

@@ -60,7 +60,7 @@ final class Withdrawals {
   }
 
   /// Whether callers that wait for a service of a full bridge could use another bridge. Those of a
-  /// listener without a name take the default or only service, whatever a bridge calls it.
+  /// listener without a name take the default service, whatever a bridge calls it.
   private boolean hasRoomFor(String name, SessionRow other, SessionRow full) {
     return other.canBegin()
         && wanted.stream()
