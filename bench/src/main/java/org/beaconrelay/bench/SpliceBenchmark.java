@@ -78,7 +78,8 @@ public class SpliceBenchmark extends RelayRole {
             pauses,
             null,
             new WorkMeter(() -> {}),
-            new Counters<>(Counter.class));
+            new Counters<>(Counter.class),
+            true);
     splice =
         new Splice(
             engine,

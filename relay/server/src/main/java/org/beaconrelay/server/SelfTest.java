@@ -98,7 +98,8 @@ public final class SelfTest {
                 new PauseQueue(() -> {}),
                 null,
                 new WorkMeter(() -> {}),
-                new Counters<>(Counter.class)),
+                new Counters<>(Counter.class),
+                true),
             Splice.Listener.none(), // the test polls the flow
             SpliceEnd.unwatched(bridgeFd),
             SpliceEnd.unwatched(brokerFd),

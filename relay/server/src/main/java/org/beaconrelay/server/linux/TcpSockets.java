@@ -1,17 +1,19 @@
 package org.beaconrelay.server.linux;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.beaconrelay.watch.Readiness;
 
 /// Opens the TCP sockets of a relay: those that listen, and connections to other replicas.
 ///
 /// The options of all links are set on the listening socket. On Linux accepted sockets inherit
-/// them, which saves six system calls per link.
+/// them, which saves six system calls per link. In gVisor they do not, so [#accept] checks that.
 ///
 /// **Thread:** confined to one at a time.
 public final class TcpSockets {
@@ -34,6 +36,15 @@ public final class TcpSockets {
   private static final int TCP_NOTSENT_LOWAT = 25;
   private static final int IPPROTO_IPV6 = 41;
   private static final int IPV6_V6ONLY = 26;
+  private static final int SHUT_RD = 0;
+
+  private static final int[] INHERITED_TCP_OPTIONS = {
+    TCP_NODELAY, TCP_NOTSENT_LOWAT, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_USER_TIMEOUT
+  };
+
+  // In `struct pollfd`.
+  private static final int EVENTS_OFFSET = 4;
+  private static final int REVENTS_OFFSET = 6;
 
   /// Of `tcpi_unacked` in `struct tcp_info`. A listening socket has the length of its backlog
   /// there.
@@ -53,6 +64,7 @@ public final class TcpSockets {
       Arena.ofAuto().allocate(BACKLOG_OFFSET + Integer.BYTES, Integer.BYTES);
   private final MemorySegment source = SocketAddresses.allocate();
   private final MemorySegment sourceLength = Arena.ofAuto().allocate(JAVA_INT);
+  private boolean areOptionsInherited;
 
   /// The TCP options of every link (tcp(7)).
   ///
@@ -143,6 +155,25 @@ public final class TcpSockets {
     return fd >= 0;
   }
 
+  /// Whether the kernel reports [Readiness#END_OF_STREAM] for TCP. Versions of gVisor accept the
+  /// request for that event, and never send it.
+  public boolean reportsEndOfStream() {
+    int fd = libc.socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0) {
+      return false;
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      // Without a connection this answers ENOTCONN, but Linux ends the stream all the same.
+      libc.shutdown(fd, SHUT_RD);
+      MemorySegment pollFd = arena.allocateFrom(JAVA_INT, fd, 0);
+      pollFd.set(JAVA_SHORT, EVENTS_OFFSET, (short) Readiness.END_OF_STREAM);
+      return libc.poll(pollFd, 1, 0) > 0
+          && (pollFd.get(JAVA_SHORT, REVENTS_OFFSET) & Readiness.END_OF_STREAM) != 0;
+    } finally {
+      libc.close(fd);
+    }
+  }
+
   /// The actual address of a listening socket.
   public InetSocketAddress address(int listenFd) {
     return SocketAddresses.ofSocket(libc, listenFd, source, sourceLength).unpack();
@@ -153,7 +184,33 @@ public final class TcpSockets {
   /// @return its descriptor, or `-errno`: EAGAIN (none there), EMFILE, ENFILE, ECONNABORTED
   public int accept(int listenFd) {
     sourceLength.set(JAVA_INT, 0, (int) source.byteSize());
-    return libc.accept4(listenFd, source, sourceLength, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = libc.accept4(listenFd, source, sourceLength, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (fd >= 0 && !areOptionsInherited) {
+      areOptionsInherited = get(fd, SOL_SOCKET, SO_KEEPALIVE) > 0;
+      if (!areOptionsInherited) {
+        copyOptions(listenFd, fd);
+      }
+    }
+    return fd;
+  }
+
+  /// Without keepalive, a link whose endpoint has died would stay. An option that the kernel does
+  /// not tell is one that it lacks.
+  private void copyOptions(int listenFd, int fd) {
+    for (int name : INHERITED_TCP_OPTIONS) {
+      int value = get(listenFd, IPPROTO_TCP, name);
+      if (value >= 0) {
+        set(fd, IPPROTO_TCP, name, value);
+      }
+    }
+    set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+  }
+
+  /// @return the value, or `-errno`
+  private int get(int fd, int level, int name) {
+    option.set(JAVA_INT, 0, Integer.BYTES);
+    int result = libc.getsockopt(fd, level, name, info, option);
+    return result < 0 ? result : info.get(JAVA_INT, 0);
   }
 
   /// Whether a link waits for [#accept]; true if the kernel does not tell. This is much cheaper

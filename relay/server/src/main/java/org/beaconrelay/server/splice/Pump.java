@@ -191,7 +191,8 @@ final class Pump {
   private boolean hasDrainedSource(Pipe filledPipe, long filled, int lengthBytes) {
     return filled < Math.min(lengthBytes, filledPipe.drainingFillBytes())
         && filled > 0
-        && !finPossible;
+        && !finPossible
+        && engine.reportsEndOfStream();
   }
 
   private boolean flush() {

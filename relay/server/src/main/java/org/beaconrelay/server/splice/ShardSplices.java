@@ -2,6 +2,7 @@ package org.beaconrelay.server.splice;
 
 import java.util.function.Consumer;
 import org.beaconrelay.server.linux.Syscalls;
+import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.settings.DataPath;
@@ -59,7 +60,8 @@ public final class ShardSplices {
             new PauseQueue(() -> pauseEnd.set(PAUSE_NS)),
             newRates(rateTick, limits, totalRates),
             meter,
-            counters);
+            counters,
+            new TcpSockets().reportsEndOfStream());
   }
 
   private static boolean isLimited(LimitSettings limits) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param runQueue pumps that yield to others
 /// @param pauses pumps that wait for a shorter send queue
 /// @param rates rate limits, or null if there are none
+/// @param reportsEndOfStream whether the kernel's events tell a FIN from data
 public record SpliceEngine(
     Syscalls syscalls,
     PipePool pipes,
@@ -20,4 +21,5 @@ public record SpliceEngine(
     PauseQueue pauses,
     @Nullable RateLimiter rates,
     WorkMeter meter,
-    Counters<Counter> counters) {}
+    Counters<Counter> counters,
+    boolean reportsEndOfStream) {}

@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TestLibc;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.splice.Flow.State;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.watch.Readiness;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A pump from a large file to /dev/null, which never block.
 final class PumpTest {
@@ -35,7 +41,8 @@ final class PumpTest {
           new PauseQueue(() -> {}),
           null,
           new WorkMeter(() -> {}),
-          new Counters<>(Counter.class));
+          new Counters<>(Counter.class),
+          true);
   private final int sinkFd = TestLibc.open("/dev/null");
   private int sourceFd = -1;
 
@@ -62,6 +69,40 @@ final class PumpTest {
             engine, Splice.Listener.none(), SpliceEnd.unwatched(-1), SpliceEnd.unwatched(-1), 0);
     return new Pump(
         splice, engine, SpliceEnd.unwatched(sourceFd), SpliceEnd.unwatched(sinkFd), null);
+  }
+
+  /// Both arrive with one event. Where that shows no FIN, only another read finds it.
+  @ParameterizedTest
+  @CsvSource({"false, false, true", "true, true, true", "true, false, false"})
+  void aFinBehindAShortMessageIsPassedOn(boolean kernelReports, boolean eventHasFin, boolean reads)
+      throws IOException {
+    SpliceEngine own =
+        new SpliceEngine(
+            syscalls,
+            pipes,
+            runQueue,
+            engine.pauses(),
+            null,
+            engine.meter(),
+            engine.counters(),
+            kernelReports);
+    try (Loopback loopback = new Loopback()) {
+      Loopback.Connection source = loopback.connect();
+      SpliceEnd sink = SpliceEnd.unwatched(loopback.connect().fd());
+      Pump pump = new Pump(pump().splice, own, SpliceEnd.unwatched(source.fd()), sink, null);
+      pump.onSourceReady(Readiness.READABLE);
+      assertThat(pump.run(0)).isZero();
+
+      source.endpoint().write(ByteBuffer.allocate(1));
+      source.endpoint().shutdownOutput();
+      Patience.until(
+          Duration.ofSeconds(20), "the FIN", () -> syscalls.tcpInfo(source.fd()).isCloseWait());
+      pump.onSourceReady(Readiness.READABLE | (eventHasFin ? Readiness.END_OF_STREAM : 0));
+
+      assertThat(pump.run(0)).isOne();
+      assertThat(pump.flow.next()).isEqualTo(reads ? Flow.Step.DONE : Flow.Step.AWAIT_SOURCE);
+      pump.close();
+    }
   }
 
   @Test

@@ -22,7 +22,8 @@ final class Pumps {
             new PauseQueue(() -> {}),
             null,
             new WorkMeter(() -> {}),
-            new Counters<>(Counter.class));
+            new Counters<>(Counter.class),
+            true);
   }
 
   Pumps() {

@@ -61,7 +61,7 @@ final class SpliceRig implements AutoCloseable {
             : null;
     engine =
         new SpliceEngine(
-            syscalls, pipes, runQueue, pauses, rates, new WorkMeter(() -> {}), counters);
+            syscalls, pipes, runQueue, pauses, rates, new WorkMeter(() -> {}), counters, true);
   }
 
   /// Creates a rig with enough pipes.
