@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint.net;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -12,12 +13,25 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// The system calls that Netty's JNI lacks. Only Unix sockets need them.
 ///
 /// **Thread:** any.
 @SuppressWarnings("restricted") // links native functions
 final class Libc {
+  /// Two Unix stream sockets that are connected to each other.
+  record SocketPair(Descriptor first, Descriptor second) implements AutoCloseable {
+    @Override
+    public void close() {
+      first.close();
+      second.close();
+    }
+  }
+
+  static final int AF_UNIX = 1;
+
+  private static final int SOCK_STREAM_NONBLOCK_CLOEXEC = 1 | 0x800 | 0x80000;
   private static final int MSG_PEEK = 2;
 
   private static final MethodHandle RECV =
@@ -28,6 +42,9 @@ final class Libc {
 
   private static final MethodHandle SOCKET =
       link("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+
+  private static final MethodHandle SOCKETPAIR =
+      link("socketpair", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
 
   /// On Linux, errno is the only field of this state.
   private static final ThreadLocal<MemorySegment> ERRNO =
@@ -68,6 +85,23 @@ final class Libc {
     } catch (Throwable e) {
       throw unchecked(e);
     }
+  }
+
+  /// socketpair(2).
+  ///
+  /// @return null if it fails
+  static @Nullable SocketPair socketPair() {
+    int[] fds;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment pair = arena.allocate(JAVA_INT, 2);
+      if ((int) SOCKETPAIR.invokeExact(AF_UNIX, SOCK_STREAM_NONBLOCK_CLOEXEC, 0, pair) < 0) {
+        return null;
+      }
+      fds = pair.toArray(JAVA_INT);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
+    return new SocketPair(new Descriptor(fds[0], false), new Descriptor(fds[1], false));
   }
 
   private static Error unchecked(Throwable problem) {

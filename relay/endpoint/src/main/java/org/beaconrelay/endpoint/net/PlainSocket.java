@@ -180,7 +180,9 @@ public final class PlainSocket extends StreamSocket {
   @Override
   void setUnixResetOnClose(boolean resets) {
     if (resets) {
-      unread = UnreadByte.at(descriptor);
+      if (PeekOffset.tryToEnable(descriptor)) {
+        unread = new UnreadByte(descriptor, new UnixPeer(descriptor), this::startQuestionDelay);
+      }
     } else if (unread != null) {
       try {
         unread.release(loop().buffers.discarded.bytes());
@@ -191,6 +193,18 @@ public final class PlainSocket extends StreamSocket {
       awaitsNewInput = false;
       settleSoon();
     }
+  }
+
+  private void startQuestionDelay() {
+    schedule(
+        UnreadByte.QUESTION_DELAY,
+        () -> {
+          if (unread != null) {
+            unread.endDelay();
+            awaitsNewInput = false; // the unread byte then causes a read
+            settleSoon();
+          }
+        });
   }
 
   private void endInput() {

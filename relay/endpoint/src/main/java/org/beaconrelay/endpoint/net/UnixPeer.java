@@ -10,14 +10,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// Asks Linux about the other end of a Unix socket: sock_diag(7). That works within one network
-/// namespace.
+/// namespace. For each question, the kernel searches all Unix sockets there.
 ///
 /// **Thread:** the loop of its socket.
-final class UnixPeer {
+class UnixPeer {
   /// Both sizes include the kernel's overhead.
   record SendBuffer(int usedBytes, int sizeBytes) {}
 
-  private static final int AF_UNIX = 1;
   private static final int AF_NETLINK = 16;
   private static final int SOCK_DGRAM_NONBLOCK_CLOEXEC = 2 | 0x800 | 0x80000;
   private static final int NETLINK_SOCK_DIAG = 4;
@@ -44,7 +43,7 @@ final class UnixPeer {
   private static final int MAX_ANSWER_BYTES = 256;
 
   /// Tried only once, because a kernel without this module starts modprobe for each request.
-  private static final boolean IS_AVAILABLE = isAvailable();
+  static final boolean IS_AVAILABLE = isAvailable();
 
   private final Descriptor socket;
 
@@ -66,6 +65,10 @@ final class UnixPeer {
     } catch (IOException _) {
       return false;
     }
+  }
+
+  boolean canAsk() {
+    return IS_AVAILABLE;
   }
 
   /// @return null if the kernel does not tell
@@ -100,7 +103,7 @@ final class UnixPeer {
       ByteBuffer message = memory.nioBuffer(0, MAX_ANSWER_BYTES).order(ByteOrder.nativeOrder());
       message.putInt(REQUEST_BYTES).putShort(SOCK_DIAG_BY_FAMILY).putShort(NLM_F_REQUEST);
       message.putLong(0); // sequence number and port
-      message.put((byte) AF_UNIX).put((byte) 0).putShort((short) 0);
+      message.put((byte) Libc.AF_UNIX).put((byte) 0).putShort((short) 0);
       message.putInt(-1).putInt(inode).putInt(show).putLong(NO_COOKIE); // -1: in any state
       kernel.send(message, 0, REQUEST_BYTES); // the kernel answers within this call
       return find(attribute, message.limit(Math.max(0, kernel.recv(message, 0, MAX_ANSWER_BYTES))));

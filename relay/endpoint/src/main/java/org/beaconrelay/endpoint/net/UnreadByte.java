@@ -2,7 +2,7 @@ package org.beaconrelay.endpoint.net;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
 
 /// Reads a Unix socket so that its last byte stays in the kernel, although the reader gets it at
 /// once. Linux resets the peer if a socket is closed with unread data, also by the death of the
@@ -11,44 +11,55 @@ import org.jspecify.annotations.Nullable;
 /// The peer is charged for the whole packet of that byte, and Linux lets it write on only while at
 /// most a quarter of its send buffer is in use. So the byte is given up if its packet is larger.
 ///
+/// Only the kernel knows that buffer, and to ask it is expensive ([UnixPeer]). So a packet that
+/// leaves room in the default buffer gets [#QUESTION_DELAY] first, in which most calls end.
+///
 /// **Thread:** the loop of its socket.
 final class UnreadByte {
-  // socket(7)
-  private static final int SO_OOBINLINE = 10;
-  private static final int SO_PEEK_OFF = 42;
+  /// A peer with a small send buffer can wait this long, once for each connection.
+  static final Duration QUESTION_DELAY = Duration.ofMillis(100);
 
   private static final int MIN_SEND_BUFFER_BYTES = 4_608;
+  private static final int DEFAULT_SEND_BUFFER_BYTES = 212_992;
 
   /// A packet costs at most twice its data, and this.
   private static final int PACKET_OVERHEAD_BYTES = 1_024;
 
   /// If the peer's send buffer is unknown. Such a packet leaves room in the smallest one.
-  private static final int MAX_BLIND_BYTES = 192;
+  static final int MAX_BLIND_BYTES = 192;
+
+  private enum Delay {
+    NONE,
+    RUNNING,
+    OVER
+  }
 
   private final Descriptor socket;
   private final UnixPeer peer;
+  private final Runnable startDelay;
+  private Delay delay = Delay.NONE;
   private boolean isKept;
 
-  /// What was read since the queue was last empty. Its last packet has no more.
+  /// What was read between two times at which the queue was empty. Its last packet has no more.
   private long burstBytes;
+
+  private boolean hasBurstEnded;
 
   /// How much more the packet may cost before the kernel has to be asked.
   private long spareBytes = MIN_SEND_BUFFER_BYTES / 4;
 
   private boolean isPeerUnknown;
 
-  private UnreadByte(Descriptor socket) {
-    this.socket = socket;
-    this.peer = new UnixPeer(socket);
-  }
+  /// Whether the peer's buffer is known to be smaller than the default.
+  private boolean isPeerTight;
 
-  /// @return null in a sandbox that lacks the options
-  static @Nullable UnreadByte at(Descriptor unix) {
-    // Otherwise a peek would show an urgent byte that a read skips.
-    return unix.trySet(Descriptor.SOL_SOCKET, SO_OOBINLINE, 1)
-            && unix.trySet(Descriptor.SOL_SOCKET, SO_PEEK_OFF, 0)
-        ? new UnreadByte(unix)
-        : null;
+  /// @param socket has a [PeekOffset]
+  /// @param startDelay has to call [#endDelay] after [#QUESTION_DELAY]
+  UnreadByte(Descriptor socket, UnixPeer peer, Runnable startDelay) {
+    this.socket = socket;
+    this.peer = peer;
+    this.startDelay = startDelay;
+    this.isPeerUnknown = !peer.canAsk();
   }
 
   /// Call it until it returns 0 before you wait for more: that call may have to wake the peer.
@@ -61,28 +72,56 @@ final class UnreadByte {
     if (length > 0) {
       discard(isKept ? length : length - 1, scratch);
       isKept = true;
-      burstBytes += length;
-      spareBytes -= 2L * length + PACKET_OVERHEAD_BYTES;
-    } else if (length == 0 && burstBytes > 0) {
-      if (!leavesRoom()) {
-        release(scratch);
-      }
-      burstBytes = 0;
+      burstBytes = hasBurstEnded ? length : burstBytes + length;
+      spareBytes -= maxCostBytes(length);
+    } else if (length == 0 && isKept && !mayKeep()) {
+      release(scratch);
     }
+    hasBurstEnded = length == 0;
     return length;
   }
 
-  private boolean leavesRoom() {
+  /// Call [#receive] again after this, also without new input.
+  void endDelay() {
+    delay = Delay.OVER;
+  }
+
+  private static long maxCostBytes(long dataBytes) {
+    return 2 * dataBytes + PACKET_OVERHEAD_BYTES;
+  }
+
+  private boolean mayKeep() {
     if (spareBytes < 0 && !isPeerUnknown) {
-      UnixPeer.SendBuffer buffer = peer.sendBuffer();
-      if (buffer == null) {
-        isPeerUnknown = true;
-      } else {
-        // The kernel counts one more than it tells.
-        spareBytes = buffer.sizeBytes() / 4 - (buffer.usedBytes() + 1L);
+      if (mayDelayQuestion()) {
+        if (delay == Delay.NONE) {
+          delay = Delay.RUNNING;
+          startDelay.run();
+        }
+        return true;
       }
+      ask();
+    }
+    if (delay == Delay.OVER) {
+      delay = Delay.NONE;
     }
     return isPeerUnknown ? burstBytes <= MAX_BLIND_BYTES : spareBytes >= 0;
+  }
+
+  private boolean mayDelayQuestion() {
+    return delay != Delay.OVER
+        && !isPeerTight
+        && maxCostBytes(burstBytes) < DEFAULT_SEND_BUFFER_BYTES / 4;
+  }
+
+  private void ask() {
+    UnixPeer.SendBuffer buffer = peer.sendBuffer();
+    if (buffer == null) {
+      isPeerUnknown = true;
+    } else {
+      // The kernel counts one more than it tells.
+      spareBytes = buffer.sizeBytes() / 4 - (buffer.usedBytes() + 1L);
+      isPeerTight = buffer.sizeBytes() < DEFAULT_SEND_BUFFER_BYTES;
+    }
   }
 
   /// Takes the byte out of the kernel. An ordinary read then continues behind it.

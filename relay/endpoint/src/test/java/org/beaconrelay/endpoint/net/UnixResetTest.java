@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.net;
 import static java.nio.file.StandardOpenOption.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -127,9 +128,21 @@ final class UnixResetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 300, 20_000, 1_000_000})
+  @ValueSource(ints = {1, 2, UnreadByte.MAX_BLIND_BYTES})
   void aCutIsAResetBehindTheData(int requestBytes) throws IOException {
     send(requestBytes);
+    answer(local::abort);
+    assertReset();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {300, 20_000, 1_000_000})
+  void alsoAfterALargerRequest(int requestBytes) throws Exception {
+    assumeTrue(UnixPeer.IS_AVAILABLE, "this host lacks unix_diag");
+    send(requestBytes);
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    local.socket().schedule(UnreadByte.QUESTION_DELAY.multipliedBy(2), () -> asked.complete(null));
+    asked.get();
     answer(local::abort);
     assertReset();
   }
@@ -198,7 +211,8 @@ final class UnixResetTest {
   @Test
   void everyByteArrivesOnceAndAtOnceWhateverTheSizesAndPauses(Random random) throws IOException {
     for (int round = 0; round < Seeded.cases(300); round++) {
-      boolean isCut = random.nextBoolean();
+      // Without unix_diag, the end of a cut depends on how the last writes were read.
+      boolean isCut = random.nextBoolean() && UnixPeer.IS_AVAILABLE;
       if (!isCut && random.nextBoolean()) {
         service.setOption(StandardSocketOptions.SO_SNDBUF, 1 << random.nextInt(18));
       }
