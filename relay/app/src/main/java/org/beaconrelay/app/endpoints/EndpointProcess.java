@@ -31,6 +31,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.identity.IdentityStatus;
@@ -108,6 +109,7 @@ final class EndpointProcess implements EndpointObserver {
     TakeOver takeOver;
     Running started;
     try {
+      Descriptor.requireResets();
       takeOver = TakeOver.begin(role, config.admin(), terminal);
       started = starter.start(this, takeOver);
     } catch (IOException e) {

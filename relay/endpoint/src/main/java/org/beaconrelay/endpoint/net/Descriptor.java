@@ -5,12 +5,14 @@ import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -29,6 +31,7 @@ public class Descriptor extends io.netty.channel.unix.Socket {
 
   // Offsets in the values of SO_MEMINFO: sock_diag(7).
   private static final int WMEM_ALLOC = 8;
+  private static final int SNDBUF = 12;
   private static final int WMEM_QUEUED = 20;
 
   // Offsets in struct tcp_info of linux/tcp.h. Before Linux 4.6, these fields stay 0.
@@ -125,6 +128,28 @@ public class Descriptor extends io.netty.channel.unix.Socket {
     }
   }
 
+  /// Checks that the kernel keeps the option that makes a close a reset. A sandbox can accept an
+  /// option and ignore it.
+  ///
+  /// @throws IOException with a message for the user
+  public static void requireResets() throws IOException {
+    Descriptor tcp = openFor(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    boolean isKept;
+    try {
+      tcp.setSoLinger(0);
+      isKept = tcp.getSoLinger() == 0;
+    } catch (IOException | ChannelException _) {
+      isKept = false;
+    } finally {
+      tcp.close();
+    }
+    if (!isKept) {
+      throw new IOException(
+          "this kernel lacks SO_LINGER, so a cut connection would look complete. Allow that socket"
+              + " option (seccomp profile, sandbox)");
+    }
+  }
+
   final int get(int level, int name) {
     try {
       return getIntOpt(level, name);
@@ -157,9 +182,12 @@ public class Descriptor extends io.netty.channel.unix.Socket {
     return Integer.toUnsignedLong(tcpInfo().getInt(MIN_RTT));
   }
 
-  final int sendQueueBytes() {
-    return getStruct(SOL_SOCKET, SO_MEMINFO, WMEM_QUEUED + Integer.BYTES)
-        .getInt(isTcp ? WMEM_QUEUED : WMEM_ALLOC);
+  /// Empty if the kernel does not tell.
+  final OptionalInt sendQueueBytes() {
+    ByteBuffer values = getStruct(SOL_SOCKET, SO_MEMINFO, WMEM_QUEUED + Integer.BYTES);
+    return values.getInt(SNDBUF) == 0
+        ? OptionalInt.empty()
+        : OptionalInt.of(values.getInt(isTcp ? WMEM_QUEUED : WMEM_ALLOC));
   }
 
   /// Idempotent.

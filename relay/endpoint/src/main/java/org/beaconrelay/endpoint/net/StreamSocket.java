@@ -20,6 +20,10 @@ public abstract class StreamSocket extends LoopSocket {
   /// Until the owner sets water marks. Tunnels and connections do so before their first data.
   private static final int FIRST_HIGH_BYTES = 192 << 10;
 
+  /// gVisor does not tell whether its send queue is empty, and a reset would discard it. There, the
+  /// queue counts as in use for this long after a write.
+  static final long ASSUMED_QUEUE_MS = 1_000;
+
   static final int FAILED = Readiness.ERROR | Readiness.HANG_UP;
 
   private record WrittenTask(long offset, Runnable task) {}
@@ -34,6 +38,7 @@ public abstract class StreamSocket extends LoopSocket {
   /// What the kernel has taken so far.
   private long sentBytes;
 
+  private long assumedEmptyMs;
   private boolean waitsForRoom;
   private boolean hasOutputEnded;
   private int lowBytes = FIRST_HIGH_BYTES / 3;
@@ -277,6 +282,7 @@ public abstract class StreamSocket extends LoopSocket {
 
   private void onSent(long bytes) {
     sentBytes += bytes;
+    assumedEmptyMs = loop().nowMs() + ASSUMED_QUEUE_MS;
     silence.onSent();
     if (!writtenTasks.isEmpty()) {
       settleSoon();
@@ -353,7 +359,9 @@ public abstract class StreamSocket extends LoopSocket {
 
   @Override
   public final int kernelBytes() {
-    return isOpen() ? descriptor.sendQueueBytes() : 0;
+    return isOpen()
+        ? descriptor.sendQueueBytes().orElse(loop().nowMs() < assumedEmptyMs ? 1 : 0)
+        : 0;
   }
 
   @Override
