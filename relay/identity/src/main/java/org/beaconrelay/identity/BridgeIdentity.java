@@ -141,14 +141,18 @@ public abstract class BridgeIdentity {
   /// @return false if a bridge may still serve the broker
   public abstract boolean awaitRevocation(String name, Duration atMost, Messages messages);
 
-  /// Makes this process known as a bridge, if bridges confirm revocations here. There, it
-  /// [#isTooOld] until a [#refresh] has succeeded.
+  /// Makes this process known as a bridge, from the next [#confirm] or [#refresh] on. In a store,
+  /// it [#isTooOld] until a [#refresh] has succeeded.
   ///
   /// @param apply ends the access of brokers that are revoked by now; false if it is not done yet
-  public void register(String hostAndProcess, BooleanSupplier apply) {}
+  public abstract void register(String hostAndProcess, BooleanSupplier apply);
+
+  /// Answers the commands that wait for this bridge, unless [#refresh] does that. A bridge calls it
+  /// twice a second, so it must cost no request to a store.
+  public void confirm() throws IOException {}
 
   /// Call it when this process serves no broker any more.
-  public void unregister() throws IOException {}
+  public abstract void unregister() throws IOException;
 
   public boolean isInStore() {
     return false;

@@ -37,6 +37,8 @@ public final class BrokerListWatch {
   /// Waiting for the bridge's checks must not delay the next read.
   private static final Duration MAX_APPLY_TIME = Duration.ofSeconds(2);
 
+  private static final Duration CONFIRM_INTERVAL = Duration.ofMillis(500);
+
   /// So many reads in a row that need a write are no longer those of a failover.
   private static final int LASTING_WRITES = 2;
 
@@ -44,6 +46,7 @@ public final class BrokerListWatch {
   private final Object place;
   private final Messages messages;
   private final OutageLog log;
+  private final OutageLog confirmLog;
   private volatile List<InvitationEnd> invitations = List.of();
   private volatile String problem = "";
 
@@ -69,6 +72,7 @@ public final class BrokerListWatch {
     this.place = place;
     this.messages = messages;
     this.log = new OutageLog(place, messages);
+    this.confirmLog = new OutageLog(place, messages);
   }
 
   /// Keeps the services of this bridge in the identity from now on.
@@ -84,6 +88,7 @@ public final class BrokerListWatch {
   public void start(Bridge bridge) {
     identity.register(
         hostName() + "/" + ProcessHandle.current().pid(), () -> bridge.applyRules(MAX_APPLY_TIME));
+    confirm(); // before any broker is served
     if (identity.isTooOld()) { // or the bridge would begin without its relays
       refresh();
     }
@@ -92,7 +97,7 @@ public final class BrokerListWatch {
   }
 
   /// From the kernel, because the JDK would ask DNS.
-  private static String hostName() {
+  public static String hostName() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     } catch (IOException _) { // a unit can hide it
@@ -100,7 +105,7 @@ public final class BrokerListWatch {
     }
   }
 
-  /// Tells a store that `beacon revoke` need not wait for this process any more.
+  /// Tells the identity that `beacon revoke` need not wait for this process any more.
   public void onStop() throws InterruptedException {
     Thread.ofVirtual().name("beacon-leave").start(this::leave).join(MAX_LEAVE_TIME);
   }
@@ -161,7 +166,30 @@ public final class BrokerListWatch {
       } else {
         pause = backoff.afterFailure();
       }
-    } while (Waits.sleep(pause.minusNanos(System.nanoTime() - begunNs)));
+    } while (confirmUntil(begunNs + pause.toNanos()));
+  }
+
+  /// @return false if the thread is interrupted
+  private boolean confirmUntil(long endNs) {
+    do {
+      confirm();
+      long pauseNs = Math.min(endNs - System.nanoTime(), CONFIRM_INTERVAL.toNanos());
+      if (!Waits.sleep(Duration.ofNanos(pauseNs))) {
+        return false;
+      }
+    } while (endNs - System.nanoTime() > 0);
+    return true;
+  }
+
+  private void confirm() {
+    try {
+      identity.confirm();
+      confirmLog.onSuccess();
+    } catch (IOException e) {
+      confirmLog.onFailure(
+          "cannot register this bridge: %s. It applies revocations, but `beacon revoke` may not wait for it"
+              .formatted(IoProblems.text(e)));
+    }
   }
 
   /// @return whether the list was read, even if a write has failed

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     header = "Lock a broker out.",
     description = {
       "Closes its connections, and no longer accepts its certificate. A new invitation",
-      "lets it in again. The command waits for the bridges. In a store, it names those",
-      "that have not confirmed."
+      "lets it in again. The command waits for the bridges, and names those that have",
+      "not confirmed."
     },
     exitCodeList = {
       "0:no bridge serves the broker any more",

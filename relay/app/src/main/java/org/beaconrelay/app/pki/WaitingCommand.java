@@ -13,7 +13,7 @@ abstract class WaitingCommand extends IdentityCommand {
       paramLabel = "TIME",
       defaultValue = "10s",
       converter = WaitTime.class,
-      description = "In a store: how long to wait for the bridges. The list is saved before that.")
+      description = "How long to wait for the bridges. The list is saved before that.")
   Duration wait;
 
   static final class WaitTime implements ITypeConverter<Duration> {

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.pki;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -186,6 +187,28 @@ public final class SecretFile {
                 directory.resolve(file.getFileName()),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                 mode("rw-------")));
+  }
+
+  /// Opens a file for reading.
+  public static FileChannel openForReading(Path file) throws IOException {
+    return OwnerRights.use(
+        directoryOf(file), directory -> FileChannel.open(directory.resolve(file.getFileName())));
+  }
+
+  /// Like [#openForWriting], for a file that has to grow without data, which a channel cannot do.
+  public static RandomAccessFile openForResizing(Path file) throws IOException {
+    openForWriting(file).close(); // for its mode, and for an exception with a reason
+    return OwnerRights.use(
+        directoryOf(file),
+        directory -> new RandomAccessFile(directory.resolve(file.getFileName()).toFile(), "rw"));
+  }
+
+  /// A value that changes when a file is replaced. It does not open the file, because closing it
+  /// would release the locks of this process.
+  public static Object keyOf(Path file) throws IOException {
+    return OwnerRights.use(
+        directoryOf(file),
+        directory -> Files.getAttribute(directory.resolve(file.getFileName()), "unix:ino"));
   }
 
   /// Deletes a file, if there is one.

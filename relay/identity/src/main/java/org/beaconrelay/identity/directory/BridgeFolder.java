@@ -1,7 +1,6 @@
 package org.beaconrelay.identity.directory;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -29,6 +29,8 @@ import org.beaconrelay.endpoint.pki.SecretFile;
 import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.ConfirmationWait;
+import org.beaconrelay.identity.ConfirmationWait.Subject;
 import org.beaconrelay.identity.InvitedBroker;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// | `relay` | how brokers reach the relay |
 /// | `services` | what the bridges offer |
 /// | `brokers/ID` | an [InvitedBroker] |
+/// | `bridges/…` | a [BridgeFile] for each process of a bridge |
 /// | `imported` | is there if the identity was copied to a secret store |
 /// | `lock` | is locked while one of them changes |
 ///
@@ -47,14 +50,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; blocks.
 public final class BridgeFolder extends BridgeIdentity {
-  /// Until a running bridge has ended the connections of a revoked broker.
-  private static final Duration APPLY_TIME = Duration.ofSeconds(2);
-
   private static final String IMPORTED = "imported";
   private static final String OFFERED = "services";
   private static final String CA = "bridge-ca.pem";
   private final Path directory;
   private final FolderIndex index;
+  private volatile @Nullable FolderRegistration registration;
 
   private BridgeFolder(Path directory, InstantSource clock) throws PkiException {
     super(caFile(directory).read(), clock);
@@ -95,6 +96,7 @@ public final class BridgeFolder extends BridgeIdentity {
         if (!caFile(directory).exists()) {
           GitIgnore.add(directory, "*");
           SecretFile.createSubdirectory(directory.resolve("brokers"));
+          FolderRegistration.prepare(directory.resolve(BridgeFile.DIRECTORY));
           caFile(directory).write(CertificateAuthority.create(CA_NAME, clock).own());
         }
       }
@@ -192,9 +194,44 @@ public final class BridgeFolder extends BridgeIdentity {
     }
   }
 
+  // ---- the bridges
+
+  @Override
+  public void register(String hostAndProcess, BooleanSupplier apply) {
+    registration =
+        new FolderRegistration(directory.resolve(BridgeFile.DIRECTORY), hostAndProcess, apply);
+  }
+
+  @Override
+  public void confirm() throws IOException {
+    FolderRegistration own = registration;
+    if (own != null) {
+      own.confirm();
+    }
+  }
+
+  @Override
+  public void unregister() throws IOException {
+    FolderRegistration own = registration;
+    if (own != null) {
+      own.leave();
+    }
+  }
+
   @Override
   public boolean awaitChange(Duration atMost, Messages messages) {
-    return awaitBridges(messages);
+    return awaitBridges(Subject.CHANGE, atMost, messages);
+  }
+
+  @Override
+  public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
+    messages.inform("broker %s is revoked in the directory".formatted(name));
+    return awaitBridges(Subject.REVOCATION, atMost, messages);
+  }
+
+  private boolean awaitBridges(Subject subject, Duration atMost, Messages messages) {
+    return new ConfirmationWait(clock, subject, messages)
+        .await(new FolderConfirmations(directory.resolve(BridgeFile.DIRECTORY), clock), atMost);
   }
 
   // ---- the brokers
@@ -223,28 +260,6 @@ public final class BridgeFolder extends BridgeIdentity {
   @Override
   public void recordSeen(String id, Instant minute) throws IOException {
     change(id, broker -> broker.withSeen(minute));
-  }
-
-  @Override
-  public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
-    if (!awaitBridges(messages)) {
-      return false;
-    }
-    messages.inform(
-        "broker %s is locked out. Bridges that use this directory have ended its connections"
-            .formatted(name));
-    return true;
-  }
-
-  /// These bridges confirm nothing, but look at the directory each second.
-  private boolean awaitBridges(Messages messages) {
-    try {
-      clock.pause(APPLY_TIME);
-      return true;
-    } catch (InterruptedIOException _) {
-      messages.complain("interrupted before the bridges have ended its connections");
-      return false;
-    }
   }
 
   @Override

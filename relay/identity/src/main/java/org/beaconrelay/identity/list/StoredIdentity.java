@@ -20,12 +20,14 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.ConfirmationWait;
+import org.beaconrelay.identity.ConfirmationWait.Subject;
 import org.beaconrelay.identity.InvitedBroker;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
-import org.beaconrelay.identity.list.RevocationWait.Subject;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of a bridge in a secret store: see [StoreSetup].
@@ -435,12 +437,26 @@ public final class StoredIdentity extends BridgeIdentity {
 
   @Override
   public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
-    return new RevocationWait(this, subject, messages).run(name, atMost);
+    messages.inform("broker %s is revoked in the store".formatted(name));
+    boolean isDone = awaitBridges(atMost, messages);
+    try {
+      fileRevocations();
+    } catch (IOException e) {
+      messages.warn(
+          "cannot move the revocation to its page: %s. It holds all the same, and the next one moves it"
+              .formatted(IoProblems.text(e)));
+    }
+    return isDone;
   }
 
   @Override
   public boolean awaitChange(Duration atMost, Messages messages) {
-    return new RevocationWait(this, subject, messages).await(atMost);
+    return awaitBridges(atMost, messages);
+  }
+
+  private boolean awaitBridges(Duration atMost, Messages messages) {
+    return new ConfirmationWait(clock, subject, messages)
+        .await(() -> new StoreAnswers(readConfirmations()), atMost);
   }
 
   /// @param awaited have not confirmed, and may still serve the broker
@@ -460,7 +476,8 @@ public final class StoredIdentity extends BridgeIdentity {
     Confirmations all = new Confirmations(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Bridge bridge : register) {
       Instant end = bridge.end();
-      if (bridge.version() >= revokedVersion && subject.isAppliedBy(bridge)) {
+      if (bridge.version() >= revokedVersion
+          && (subject == Subject.REVOCATION || bridge.appliesChanges())) {
         all.confirmed().add(bridge);
       } else if (end != null
           && (now.isAfter(end) || waited.minus(REVOCATION_TIME).compareTo(bridge.maxAge()) > 0)) {

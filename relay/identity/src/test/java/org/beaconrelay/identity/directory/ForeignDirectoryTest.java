@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.GitIgnore;
+import org.beaconrelay.identity.RecordedMessages;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,11 +78,15 @@ final class ForeignDirectoryTest {
   void everyFileBelongsToTheService() throws Exception {
     invite("broker");
     assertThat(open().revoke("broker")).isTrue();
+    BridgeFolder bridge = open();
+    bridge.register("host/1", () -> true);
+    bridge.confirm();
     try (Stream<Path> files = Files.walk(identity)) {
       assertThat(files.toList())
           .hasSizeGreaterThan(5)
           .allSatisfy(file -> assertThat(ownerOf(file)).as("%s", file).isEqualTo(SERVICE));
     }
+    bridge.unregister();
   }
 
   /// A stored directory can have such a list.
@@ -112,6 +117,24 @@ final class ForeignDirectoryTest {
     link("lock", victim);
     assertThatThrownBy(() -> invite("broker")).isInstanceOf(IOException.class);
     assertVictimIsUntouched();
+  }
+
+  @Test
+  void theFileOfABridgeIsALink() throws Exception {
+    link("bridges/unnamed", victim);
+    assertThat(open().awaitChange(Duration.ZERO, new RecordedMessages())).isFalse();
+    assertVictimIsUntouched();
+  }
+
+  @Test
+  void theDirectoryOfBridgesIsALink() throws Exception {
+    Path other = Files.createDirectory(folder.resolve("other"));
+    Files.move(identity.resolve("bridges"), folder.resolve("bridges"));
+    link("bridges", other);
+    BridgeFolder bridge = open();
+    bridge.register("host/1", () -> true);
+    assertThatThrownBy(bridge::confirm).isInstanceOf(IOException.class);
+    assertThat(other).isEmptyDirectory();
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeSet;
 import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.RecordedMessages;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +69,39 @@ final class FullDiskTest {
     fill();
     assertThat(open().revoke("broker")).isTrue();
     assertThat(open().all()).as("the record is deleted, which needs no space").isEmpty();
+  }
+
+  @Test
+  void aBridgeRegistersAndConfirmsOnAFullDisk() throws Exception {
+    fill();
+    BridgeFolder bridge = open();
+    bridge.register("host/1", () -> true);
+    bridge.confirm();
+    RecordedMessages said = new RecordedMessages();
+    assertThat(awaitChange(bridge::confirm, said)).isTrue();
+    assertThat(said.information).containsExactly("these bridges have confirmed it: host/1");
+    bridge.unregister();
+  }
+
+  @Test
+  void aBridgeConfirmsThroughAReadOnlyMount(@TempDir Path view) throws Exception {
+    assertThat(run("mount", "-o", "bind,ro", disk.toString(), view.toString())).isTrue();
+    try {
+      BridgeFolder bridge = BridgeFolder.open(view, InstantSource.system());
+      bridge.register("host/1", () -> true);
+      bridge.confirm();
+      RecordedMessages said = new RecordedMessages();
+      assertThat(awaitChange(() -> {}, said)).isFalse();
+      assertThat(said.problems.toString()).contains("one that cannot write to the directory");
+      assertThat(awaitChange(bridge::confirm, said)).isTrue();
+      bridge.unregister();
+    } finally {
+      assertThat(run("umount", "--lazy", view.toString())).isTrue();
+    }
+  }
+
+  private boolean awaitChange(CommandClock.Step bridge, RecordedMessages said) throws Exception {
+    return BridgeFolder.open(disk, new CommandClock(bridge)).awaitChange(Duration.ZERO, said);
   }
 
   @Test

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.BrokerListWatch;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.RecordedMessages;
@@ -282,13 +281,5 @@ final class RevocationBoundsTest {
     store.isStandby = true;
     store.beforeWrite = () -> store.entries.put("bridges", latest);
     assertThat(command.awaitRevocation(NAME, Duration.ZERO, messages)).isFalse();
-  }
-
-  @Test
-  void aDirectoryWaitsUntilItsBridgesHaveLooked(@TempDir Path directory) throws Exception {
-    BridgeIdentity folder = BridgeFolder.openOrCreate(directory.resolve("identity"), clock);
-    Instant begun = site.now;
-    assertThat(folder.awaitRevocation(NAME, Duration.ZERO, messages)).isTrue();
-    assertThat(site.now).isEqualTo(begun.plusSeconds(2));
   }
 }

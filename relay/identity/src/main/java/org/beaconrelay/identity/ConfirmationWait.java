@@ -1,0 +1,99 @@
+package org.beaconrelay.identity;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Messages;
+
+/// The end of `beacon revoke` and `beacon change`: it waits for the bridges, and names them.
+public record ConfirmationWait(Timing clock, Subject subject, Messages messages) {
+  /// What bridges have to confirm.
+  public enum Subject {
+    REVOCATION(", and have ended its connections", "serve the broker"),
+    CHANGE("", "allow the earlier services");
+
+    private final String done;
+    private final String risk;
+
+    Subject(String done, String risk) {
+      this.done = done;
+      this.risk = risk;
+    }
+  }
+
+  /// What the bridges have answered so far.
+  public interface Answers {
+    /// The names of those that have confirmed.
+    List<String> confirmed();
+
+    /// The names of those that have not, and may still serve.
+    List<String> awaited();
+
+    /// Whether no bridge is awaited, also none without a name.
+    default boolean isComplete() {
+      return awaited().isEmpty();
+    }
+
+    /// Ends the message about the [#awaited] ones.
+    default String advice() {
+      return "";
+    }
+
+    /// Tells what only this kind of identity knows.
+    void tellDetails(Messages messages);
+  }
+
+  /// Where bridges confirm.
+  public interface Register {
+    Answers read() throws IOException;
+  }
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  /// A store audits each read, so a long wait asks only as often as a bridge does.
+  private static final Duration EAGER_TIME = Duration.ofSeconds(10);
+
+  /// @param atMost zero to ask only once
+  /// @return false if a bridge may not have applied it
+  public boolean await(Register register, Duration atMost) {
+    long begunNs = clock.nanoTime();
+    try {
+      Answers answers = register.read();
+      while (!answers.isComplete()) {
+        long waitedNs = clock.nanoTime() - begunNs;
+        if (waitedNs >= atMost.toNanos()) {
+          break;
+        }
+        clock.pause(
+            waitedNs < EAGER_TIME.toNanos() ? POLL_INTERVAL : BridgeIdentity.REFRESH_INTERVAL);
+        answers = register.read();
+      }
+      tell(answers);
+      return answers.isComplete();
+    } catch (InterruptedIOException _) {
+      messages.complain("interrupted before the bridges have confirmed it");
+      return false;
+    } catch (IOException e) {
+      messages.complain(
+          "cannot read which bridges have confirmed it: %s. Repeat this command"
+              .formatted(IoProblems.text(e)));
+      return false;
+    }
+  }
+
+  private void tell(Answers answers) {
+    if (!answers.confirmed().isEmpty()) {
+      messages.inform(
+          "these bridges have confirmed it%s: %s"
+              .formatted(subject.done, String.join(", ", answers.confirmed())));
+    }
+    answers.tellDetails(messages);
+    if (!answers.awaited().isEmpty()) {
+      messages.complain(
+          "these bridges have not confirmed it, and may still %s: %s. See `beacon status` there, or stop them, and repeat this command%s"
+              .formatted(subject.risk, String.join(", ", answers.awaited()), answers.advice()));
+    }
+  }
+}
