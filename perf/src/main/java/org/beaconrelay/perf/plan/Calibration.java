@@ -112,9 +112,13 @@ final class Calibration {
         .with(
             Map.of(
                 "brokers", String.valueOf(brokers),
-                "streams", String.valueOf(Math.max(STREAMS_OF_BROKER, brokers)),
+                "streams", String.valueOf(streamsOf(brokers)),
                 "size", String.valueOf(SIZE_BYTES),
                 "connections", "new"));
+  }
+
+  private static int streamsOf(int brokers) {
+    return Math.max(STREAMS_OF_BROKER, brokers);
   }
 
   /// The plan counts the start of a relay separately. Brokers would take far longer for as many
@@ -170,11 +174,7 @@ final class Calibration {
     List<String> roles =
         brokers == 1 ? List.of(MeasuredRun.BROKER) : List.of(MeasuredRun.RELAY, MeasuredRun.BRIDGE);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      double share = Math.pow(0.5, attempt);
-      List<MeasuredRun> all =
-          chain.run(
-              traffic(
-                  brokers, 1, (int) Math.ceil(share * requests), (int) Math.ceil(share * mbit)));
+      List<MeasuredRun> all = chain.run(halved(attempt, brokers, requests, mbit));
       if (all.stream().allMatch(MeasuredRun::carriedAll)) {
         return all.stream().filter(run -> roles.contains(run.target())).toList();
       }
@@ -182,6 +182,14 @@ final class Calibration {
     throw new IOException(
         "this host no longer carries a small part of its earlier load: end other programs, and"
             + " calibrate again");
+  }
+
+  /// Halves the downloads too. Each sends 20 packets a second however slow it is, and those of a
+  /// whole fleet alone can be too much for a busy host.
+  static Scenario halved(int times, int brokers, double requests, double mbit) throws IOException {
+    double share = Math.pow(0.5, times);
+    return traffic(brokers, 1, (int) Math.ceil(share * requests), (int) Math.ceil(share * mbit))
+        .with(Map.of("streams", String.valueOf(Math.ceilDiv(streamsOf(brokers), 1 << times))));
   }
 
   /// Each random load takes up to as much time as a measured one.
