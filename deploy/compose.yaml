@@ -11,10 +11,11 @@ x-beacon: &beacon
   mem_limit: 512m
   stop_grace_period: 40s # more than --drain-timeout
   healthcheck:
-    test: [CMD, beacon, status] # `beacon check` would connect to the service each time
+    # Not `beacon check`, which would connect to the service each time.
+    test: [CMD, /usr/lib/beacon/bin/probe, "9443", /readyz]
     start_period: 1m
 
-# Options are variables, so that `beacon status`, `check` and `invite` find them too.
+# Options are variables, so that `beacon check` and `beacon invite` find them too.
 x-options: &options
   BEACON_IDENTITY: /var/lib/beacon/identity
   BEACON_ADMIN: 127.0.0.1:9443
@@ -48,6 +49,9 @@ services:
       BEACON_INVITE: ${INVITATION:-}
       BEACON_LISTEN: 127.0.0.1:8200 # anyone who can reach this port can reach the service
       BEACON_ADMIN: 127.0.0.1:9445
+    healthcheck:
+      test: [CMD, /usr/lib/beacon/bin/probe, "9445", /readyz]
+      start_period: 1m
     volumes: [broker:/var/lib/beacon]
     # Do not publish its port instead: Docker's proxy would make a cut connection look complete.
     network_mode: host

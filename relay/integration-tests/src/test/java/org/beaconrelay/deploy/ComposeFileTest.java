@@ -13,6 +13,6 @@ final class ComposeFileTest {
     assertThat(Files.readAllLines(Release.PROJECT.resolve("deploy/compose.yaml")))
         .filteredOn(line -> line.strip().startsWith("test:"))
         .isNotEmpty()
-        .allMatch(line -> line.contains("test: [CMD, beacon, status]"));
+        .allMatch(line -> line.contains("test: [CMD, /usr/lib/beacon/bin/probe, "));
   }
 }
