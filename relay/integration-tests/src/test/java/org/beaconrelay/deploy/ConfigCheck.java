@@ -27,9 +27,10 @@ import org.beaconrelay.identity.directory.BridgeFolder;
 record ConfigCheck(int exitCode, List<String> lines) {
   private static final Path APP = Release.PROJECT.resolve("relay/app/target");
   private static final String MOUNTED = "/etc/beacon";
+  private static final String CLAIMED = "/var/lib/beacon";
   private static final String PROXY = "http://user:password@proxy.example.com:3128";
 
-  /// @param folder stands for `/etc/beacon` of the container
+  /// @param folder stands for `/etc/beacon` and `/var/lib/beacon` of the container
   static ConfigCheck run(Manifests manifests, Path folder)
       throws IOException, InterruptedException {
     writeFiles(manifests, folder);
@@ -47,7 +48,13 @@ record ConfigCheck(int exitCode, List<String> lines) {
         .environment()
         .forEach(
             (name, value) ->
-                builder.environment().put(name, value.replace(MOUNTED, folder.toString())));
+                builder
+                    .environment()
+                    .put(
+                        name,
+                        value
+                            .replace(MOUNTED, folder.toString())
+                            .replace(CLAIMED, folder.toString())));
     // The only one that a chart takes from a secret is the proxy.
     manifests.secretEnvironment().forEach((name, _) -> builder.environment().put(name, PROXY));
     Process process = builder.start();

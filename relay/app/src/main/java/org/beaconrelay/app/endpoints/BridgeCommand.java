@@ -31,7 +31,11 @@ public final class BridgeCommand extends ServiceCommand {
   @Override
   protected @Nullable Service configure(OptionValues values) {
     BufferMemory.apply(values);
-    return BridgeConfig.read(values);
+    BridgeConfig config = BridgeConfig.read(values);
+    if (config != null && values.problems().isEmpty()) {
+      EndpointStartFaults.find(config);
+    }
+    return config;
   }
 
   @Override

@@ -29,6 +29,10 @@ public final class BrokerCommand extends ServiceCommand {
   @Override
   protected @Nullable Service configure(OptionValues values) {
     BufferMemory.apply(values);
-    return BrokerConfig.read(values);
+    BrokerConfig config = BrokerConfig.read(values);
+    if (config != null && values.problems().isEmpty()) {
+      EndpointStartFaults.find(config);
+    }
+    return config;
   }
 }

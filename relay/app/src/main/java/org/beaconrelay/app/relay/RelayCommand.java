@@ -30,7 +30,11 @@ public final class RelayCommand extends ServiceCommand {
 
   @Override
   protected Service configure(OptionValues values) {
-    return RelayConfigReader.read(values, Host.read());
+    RelayConfig config = RelayConfigReader.read(values, Host.read());
+    if (values.problems().isEmpty()) {
+      RelayStartFaults.find(config);
+    }
+    return config;
   }
 
   @Override

@@ -152,9 +152,13 @@ public final class RelayProcess {
   private void checkDataPath() throws IOException {
     if (settings.engine().dataPath() == DataPath.COPY) {
       terminal.warn("data-path copy: every relayed byte passes through the memory of this process");
-      return;
     }
-    String fault = SelfTest.fault();
+    requireDataPath(settings);
+  }
+
+  /// @throws IOException if it does not work on this host; the message says what to do
+  static void requireDataPath(RelaySettings settings) throws IOException {
+    String fault = settings.engine().dataPath() == DataPath.COPY ? null : SelfTest.fault();
     if (fault != null) {
       throw new IOException(
           fault

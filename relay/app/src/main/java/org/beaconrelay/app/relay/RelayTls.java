@@ -101,13 +101,22 @@ sealed interface RelayTls {
 
   /// Writes a new certificate to the file that keeps it, if there is one.
   default void keep() throws IOException {
-    if (this instanceof OwnMaking(RelayIdentity identity, Path directory)
-        && directory != null
-        && !file(directory).exists()) {
+    Path directory = directoryToWrite();
+    RelayIdentity identity = identity();
+    if (directory != null && identity != null) {
       SecretFile.createDirectory(directory);
       GitIgnore.add(directory, FILE_NAME);
       file(directory).write(identity.certificate());
     }
+  }
+
+  /// Where [#keep] writes; null if it writes nothing.
+  default @Nullable Path directoryToWrite() {
+    return this instanceof OwnMaking(RelayIdentity _, Path directory)
+            && directory != null
+            && !file(directory).exists()
+        ? directory
+        : null;
   }
 
   private static KeyedCertificateFile file(Path directory) {

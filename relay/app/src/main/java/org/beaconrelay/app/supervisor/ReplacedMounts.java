@@ -29,15 +29,15 @@ final class ReplacedMounts {
 
   /// Warns of each such file once.
   void look(List<Path> files) {
-    look(files, replaced);
+    update(files, replaced);
   }
 
   /// Warns of each such file, also again.
   void report(List<Path> files) {
-    look(files, List.of());
+    update(files, List.of());
   }
 
-  private void look(List<Path> files, List<Path> reported) {
+  private void update(List<Path> files, List<Path> reported) {
     replaced = files.stream().distinct().filter(ReplacedMounts::isReplaced).toList();
     for (Path file : replaced) {
       if (!reported.contains(file)) {

@@ -9,12 +9,14 @@ import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Set;
@@ -56,6 +58,17 @@ final class SocketFile {
       requireUnused(path);
     }
     return new SocketFile(path, unusedBeside(path));
+  }
+
+  /// See [SocketAccess#requirePossibleAt].
+  static void requirePossible(Path path, SocketAccess access) throws IOException {
+    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      requireSocket(path);
+    }
+    unusedBeside(path);
+    if (access.group() != null) {
+      groupOf(access.group());
+    }
   }
 
   /// A name that fits wherever `path` does.
@@ -115,11 +128,15 @@ final class SocketFile {
     return file;
   }
 
-  private static void requireUnused(Path path) throws IOException {
+  private static void requireSocket(Path path) throws IOException {
     if (!Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
         .isOther()) {
       throw new IOException("a file that is no socket has this name");
     }
+  }
+
+  private static void requireUnused(Path path) throws IOException {
+    requireSocket(path);
     if (isBound(path)) {
       throw new IOException("another program listens there");
     }
@@ -184,12 +201,20 @@ final class SocketFile {
     }
   }
 
-  private void setGroup(PosixFileAttributeView view, String group) throws SocketGroupException {
+  private static GroupPrincipal groupOf(String name) throws IOException {
     try {
-      view.setGroup(
-          first.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
+      return FileSystems.getDefault()
+          .getUserPrincipalLookupService()
+          .lookupPrincipalByGroupName(name);
     } catch (UserPrincipalNotFoundException e) {
-      throw new SocketGroupException("there is no group \"%s\"".formatted(group), e);
+      throw new SocketGroupException("there is no group \"%s\"".formatted(name), e);
+    }
+  }
+
+  private static void setGroup(PosixFileAttributeView view, String group) throws IOException {
+    GroupPrincipal known = groupOf(group);
+    try {
+      view.setGroup(known);
     } catch (IOException e) {
       throw new SocketGroupException(
           "the socket cannot get the group \"%s\": %s".formatted(group, ErrorText.of(e)), e);

@@ -46,6 +46,11 @@ final class NoFallbackIT {
       assertThat(outcome.out().lines().map(line -> line.split(" ", 2)[0]))
           .containsExactly("start", "config");
     }
+    try (RelayJar check = RelayJar.startBy(withoutSplice(), folder, "--check-config")) {
+      Outcome outcome = check.awaitEnd();
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+      assertThat(outcome.err()).contains("Allow splice(2)");
+    }
   }
 
   @Test

@@ -207,15 +207,23 @@ final class NotAppliedIT {
     assertReloadFails(broker, "Mount its directory");
   }
 
+  private Processes.Command bridgeWithHostCas(Path file) {
+    return processes
+        .command("bridge", "--relay=127.0.0.1:" + StablePorts.next(), "--service=unix:/no/a")
+        .with(new EndpointFiles(folder).options("bridge"))
+        .launchedBy(List.of("env", "SSL_CERT_FILE=" + file));
+  }
+
   @Test
-  void aBridgeNamesACaThatIsAddedAndSkipped() throws Exception {
+  void aBridgeChecksAndWatchesTheCasOfTheHost() throws Exception {
+    Path file = folder.resolve("host.pem");
+    Outcome check = bridgeWithHostCas(file).start("--check-config").awaitEnd();
+    assertThat(check.exitCode()).isNotZero();
+    assertThat(check.err()).contains("SSL_CERT_FILE names " + file);
+
     String ca = Files.readString(folder.resolve("ca.pem"));
-    Path file = Files.writeString(folder.resolve("relay-ca.pem"), ca);
-    BeaconProcess bridge =
-        processes
-            .command("bridge", "--relay=127.0.0.1:" + StablePorts.next(), "--relay-ca=" + file)
-            .with(new EndpointFiles(folder).options("bridge"))
-            .start("--service=unix:/no/a", "--admin", admin.getAuthority());
+    replace(file, ca);
+    BeaconProcess bridge = bridgeWithHostCas(file).start();
     bridge.awaitLine("start");
     replace(file, ca + "# " + ca);
     bridge.awaitErr("warning: " + file + ": a CA is skipped");

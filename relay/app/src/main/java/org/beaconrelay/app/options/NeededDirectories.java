@@ -1,0 +1,50 @@
+package org.beaconrelay.app.options;
+
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.pki.FileRights;
+
+/// Checks for `--check-config` that a start could create its files. It creates none.
+public final class NeededDirectories {
+  /// RuntimeDirectory= and StateDirectory= of the units, which systemd creates at the start.
+  private static final Pattern OF_UNIT = Pattern.compile("/(run|var/lib)/beacon-[^/]+");
+
+  private NeededDirectories() {}
+
+  /// For a directory that the start creates if it is missing.
+  public static void requireCreatable(OptionValues values, Option<?> option, Path directory) {
+    Path path = directory.toAbsolutePath();
+    for (Path parent = path.getParent();
+        parent != null && !exists(path) && !isLeftToUnit(path);
+        parent = path.getParent()) {
+      path = parent;
+    }
+    requireWritable(values, option, path);
+  }
+
+  /// For a directory that has to exist.
+  public static void requireWritable(OptionValues values, Option<?> option, Path directory) {
+    if (isLeftToUnit(directory)) {
+      return;
+    }
+    if (!Files.isDirectory(directory)) {
+      values.refuseUnavailable(
+          option, directory + " is not a directory. Create one, or give another path");
+    } else if (!Files.isWritable(directory)) {
+      values.refuseUnavailable(
+          option,
+          "%s cannot create files in %s. Check its permissions, and that it is not mounted read-only"
+              .formatted(FileRights.ownUser(), directory));
+    }
+  }
+
+  private static boolean isLeftToUnit(Path directory) {
+    return OF_UNIT.matcher(directory.toString()).matches() && !exists(directory);
+  }
+
+  private static boolean exists(Path path) {
+    return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+  }
+}
