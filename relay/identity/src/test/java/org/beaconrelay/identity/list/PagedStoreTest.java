@@ -546,6 +546,6 @@ final class PagedStoreTest {
     StoredIdentity stored = StoredIdentity.open(target, () -> site.now);
     assertThat(stored.all()).isEqualTo(folder.all());
     assertThat(stored.relay()).isEqualTo(Enrolments.RELAY);
-    assertThat(stored.readOffered()).isEqualTo("db db#1\n");
+    assertThat(stored.readOffered()).isEqualTo("db\n");
   }
 }

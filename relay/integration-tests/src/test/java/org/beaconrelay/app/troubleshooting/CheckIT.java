@@ -283,7 +283,7 @@ final class CheckIT {
       invitation,
       relayOption(),
       "--relay=" + unused(),
-      "--listen=127.0.0.1:0",
+      "--listen=127.0.0.1:0=vault",
       "--admin=" + unused()
     };
     CheckResult beforeStart = check(options);
@@ -515,8 +515,10 @@ final class CheckIT {
     assertThat(directory).doesNotExist();
     assertThat(brokers()).containsPattern("once +invited ");
 
-    BeaconProcess broker = run("broker", once, identity("once"), "--listen=127.0.0.1:0");
-    InetSocketAddress listening = broker.awaitReady().address();
+    InetSocketAddress listening = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    String listen = "--listen=127.0.0.1:%d=plain".formatted(listening.getPort());
+    BeaconProcess broker = run("broker", once, identity("once"), listen);
+    broker.awaitReady();
     assertThat(greeting(listening)).startsWith("220 ");
     Map<Path, String> kept = contents(directory);
 
