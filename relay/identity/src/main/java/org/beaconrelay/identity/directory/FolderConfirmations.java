@@ -26,14 +26,10 @@ final class FolderConfirmations implements ConfirmationWait.Register {
   private record Answers(
       List<String> confirmed, List<String> awaited, List<String> unseen, boolean hasRegister)
       implements ConfirmationWait.Answers {
-    boolean isIdle() {
-      return hasRegister && confirmed.isEmpty() && awaited.isEmpty() && unseen.isEmpty();
-    }
-
     @Override
     public void tellDetails(Messages messages) {
-      if (isIdle()) {
-        messages.inform("no bridge runs with this directory");
+      if (hasRegister && confirmed.isEmpty() && awaited.isEmpty() && unseen.isEmpty()) {
+        messages.inform("no bridge holds a lock in this directory");
       }
       if (!hasRegister) {
         messages.warn(
@@ -66,7 +62,7 @@ final class FolderConfirmations implements ConfirmationWait.Register {
   @Override
   public ConfirmationWait.Answers read() throws IOException {
     Answers answers = look();
-    if (hasWaited || answers.isIdle()) {
+    if (hasWaited) {
       return answers;
     }
     hasWaited = true;

@@ -77,15 +77,16 @@ final class FolderConfirmationsTest {
     return Files.createFile(register.resolve(BridgeFile.newName(host + "/7")));
   }
 
+  /// It still gives a bridge that shows no lock its time.
   @Test
-  void succeedsAtOnceIfEachBridgeHasStoppedOrWasKilled() throws Exception {
+  void succeedsIfEachBridgeHasStoppedOrWasKilled() throws Exception {
     BridgeFolder stopped = start("a/1", () -> true);
     stopped.unregister();
     stopped.confirm();
     Path killed = leaveFileOfKilled(BrokerListWatch.hostName());
     assertThat(revoke()).isTrue();
-    assertThat(waited).isZero();
-    assertThat(said.information).contains("no bridge runs with this directory");
+    assertThat(waited).isPositive();
+    assertThat(said.information).contains("no bridge holds a lock in this directory");
     assertThat(said.problems).isEmpty();
     assertThat(killed).doesNotExist();
   }

@@ -49,7 +49,7 @@ final class DirectoryRevocationIT {
       bridge.kill();
       Outcome killed = Outcome.of("revoke", "shop", "--wait=0s", identity);
       assertThat(killed.exitCode()).as(killed.err()).isZero();
-      assertThat(killed.err()).contains("no bridge runs");
+      assertThat(killed.err()).contains("no bridge holds a lock");
     }
   }
 }
