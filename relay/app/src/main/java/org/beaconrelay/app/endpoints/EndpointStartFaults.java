@@ -14,6 +14,7 @@ import org.beaconrelay.app.options.OwnSockets;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.broker.SocketGroupException;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.identity.directory.BridgeFolder;
@@ -69,6 +70,11 @@ final class EndpointStartFaults {
 
   private static void tryHost(EndpointConfig config, OwnSockets sockets) {
     sockets.tryAddresses();
+    try {
+      Descriptor.requireResets();
+    } catch (IOException e) {
+      config.values().problems().addUnavailable("this host", IoProblems.text(e));
+    }
     if (config.trust().checksHost()) {
       try {
         config.trust().manager();

@@ -3,6 +3,7 @@ package org.beaconrelay.app.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
@@ -58,10 +59,12 @@ final class SandboxIT {
   void bytesArriveUnchangedAtEachKindOfSocket() throws Exception {
     EndpointFiles files = EndpointFiles.make(folder);
     List<String> sandbox = ignoring(IGNORED_BY_GVISOR);
-    InetSocketAddress toUnix = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    InetSocketAddress toUnix =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), StablePorts.next());
     UnixDomainSocketAddress toTcp = UnixDomainSocketAddress.of(folder.resolve("broker.sock"));
     try (ServerSocketChannel tcp =
-            ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+            ServerSocketChannel.open()
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         ServerSocketChannel unix =
             ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(folder.resolve("service.sock")));
@@ -101,8 +104,10 @@ final class SandboxIT {
     int relayPort = StablePorts.next();
     String service = "--service=127.0.0.1:" + StablePorts.next();
     try (BeaconProcess bridge = start(sandbox, files, "bridge", relayPort, service);
-        BeaconProcess broker = start(sandbox, files, "broker", relayPort, "--listen=127.0.0.1:0")) {
-      for (BeaconProcess endpoint : List.of(bridge, broker)) {
+        BeaconProcess broker = start(sandbox, files, "broker", relayPort, "--listen=127.0.0.1:0");
+        BeaconProcess check =
+            start(sandbox, files, "bridge", relayPort, service, "--check-config")) {
+      for (BeaconProcess endpoint : List.of(bridge, broker, check)) {
         endpoint.awaitErr("SO_LINGER");
         assertThat(endpoint.awaitExitCode()).isNotZero();
       }
