@@ -88,7 +88,17 @@ final class ServiceConnector {
   /// See [BridgeCommands#lookUp].
   void lookUp(String name, Consumer<Boolean> result) {
     ServiceDialler service = requireNonNull(services.get(name));
-    Thread.ofVirtual().name("beacon-bridge-connect").start(() -> result.accept(service.lookUp()));
+    Thread.ofVirtual()
+        .name("beacon-bridge-connect")
+        .start(
+            () -> {
+              boolean isFound = false;
+              try {
+                isFound = service.lookUp();
+              } finally {
+                result.accept(isFound); // later callers join this lookup until it has a result
+              }
+            });
   }
 
   /// See [BridgeCommands#connect].

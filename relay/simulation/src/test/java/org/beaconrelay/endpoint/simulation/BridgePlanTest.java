@@ -178,6 +178,19 @@ final class BridgePlanTest {
     assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
   }
 
+  @Test
+  void aServiceThatIsLostWhileTheBridgeConnectsGetsNoByte() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    bridge.connectUs = 2_000 * Exchange.REVOCATION_MS;
+    RawEnd broker = RawEnd.session(world, "a");
+    broker.send(open(1, FIRST_LIMIT), frame(RawPeer.DATA, 1, 0, 0, new byte[100]));
+    bridge.allowedServices = Set.of("db");
+    world.time.run(3 * Exchange.REVOCATION_MS);
+    assertThat(bridge.silentServices).singleElement().matches(TcpEnd::wasReset);
+    assertThat(bridge.silentServices.getFirst().peer().carriedBytes()).isZero();
+  }
+
   /// Asks without a session, which could have ended first.
   private List<RefuseReason> askDirectly(SimBridge bridge, int times) {
     List<RefuseReason> refusals = new ArrayList<>();

@@ -90,6 +90,14 @@ final class SilentDnsTest {
   }
 
   @Test
+  void aReplacedProcessHasNotFinishedWhileOneWaits() {
+    waitingBroker();
+    assertThat(bridge.plan.unfinishedConnections()).isOne();
+    answer(false);
+    assertThat(bridge.plan.unfinishedConnections()).isZero();
+  }
+
+  @Test
   void theirNumberIsLimited() {
     RawEnd broker = waitingBroker();
     int max = LIMIT + MAX_QUEUED;

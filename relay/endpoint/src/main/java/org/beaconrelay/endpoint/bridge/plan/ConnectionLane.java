@@ -45,7 +45,7 @@ final class ConnectionLane {
     @Nullable Entry successor;
 
     /// Whether its broker has lost the service since the connection got room.
-    boolean isForbidden;
+    volatile boolean isForbidden;
 
     Entry(Guest.Request request, ConnectionLane lane) {
       this.request = request;

@@ -55,6 +55,7 @@ final class ConnectionQueue {
   private long count;
   private boolean isClosed;
   private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger resolving = new AtomicInteger();
 
   /// @param brokers the number of brokers that are connected
   /// @param onRoomChanged runs when [#hasRoomFor] can have changed
@@ -78,6 +79,11 @@ final class ConnectionQueue {
   /// The connections that have room. Any thread.
   int open() {
     return open.get();
+  }
+
+  /// Those, and the ones that wait for DNS. Any thread.
+  int unfinished() {
+    return resolving.get() + open.get(); // in the order in which a connection passes them
   }
 
   List<LocalLeg> legs() {
@@ -119,22 +125,23 @@ final class ConnectionQueue {
   private void lookUp(Guest.Request request, ConnectionLane lane) {
     long beganNs = loop.turnNs();
     lane.resolving.add(request);
+    resolving.incrementAndGet();
     calls.lookUp(
         request.service(),
         isFound ->
             askIfAwaited(
                 request,
                 isAwaited -> {
-                  if (!lane.resolving.remove(request) || isClosed) {
-                    return;
+                  if (lane.resolving.remove(request) && !isClosed) {
+                    if (!isFound) {
+                      calls.refuse(request, Refusal.UNREACHABLE);
+                    } else if (isAwaited && calls.checkAccess(request)) {
+                      Entry entry = new Entry(request, lane);
+                      entry.lookupNs = loop.turnNs() - beganNs;
+                      place(entry, loop.nowMs());
+                    }
                   }
-                  if (!isFound) {
-                    calls.refuse(request, Refusal.UNREACHABLE);
-                  } else if (isAwaited && calls.checkAccess(request)) {
-                    Entry entry = new Entry(request, lane);
-                    entry.lookupNs = loop.turnNs() - beganNs;
-                    place(entry, loop.nowMs());
-                  }
+                  resolving.decrementAndGet();
                 }));
   }
 
@@ -430,6 +437,7 @@ final class ConnectionQueue {
     calls.connect(
         entry.request,
         entry.lookupNs,
+        () -> entry.isForbidden,
         leg -> {
           entry.leg = leg;
           resetIfForbidden(entry);

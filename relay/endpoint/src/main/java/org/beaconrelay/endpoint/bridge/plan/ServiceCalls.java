@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.LocalLeg;
 
 /// Connects to services. It tells the result of each request to the broker, the counters and the
@@ -50,10 +52,15 @@ final class ServiceCalls {
   }
 
   /// @param lookupNs how long the request has waited in [#lookUp]
+  /// @param isForbidden whether the broker has lost the service meanwhile; asked on another loop
   /// @param onConnected gets the socket to the service
   /// @param onEnd runs when the attempt has failed, or that socket is closed
   void connect(
-      Guest.Request request, long lookupNs, Consumer<LocalLeg> onConnected, Runnable onEnd) {
+      Guest.Request request,
+      long lookupNs,
+      BooleanSupplier isForbidden,
+      Consumer<LocalLeg> onConnected,
+      Runnable onEnd) {
     String service = request.service();
     long beganNs = loop.turnNs() - lookupNs;
     commands.connect(
@@ -72,7 +79,13 @@ final class ServiceCalls {
           listener.onOpened(request.guest(), service, request.open(), leg, connectNs);
           loop.execute(() -> onConnected.accept(leg));
           leg.socket().whenClosed(() -> loop.execute(onEnd));
-          request.answer().onConnected(leg);
+          // Asked last: if the service is lost from now on, the plan is about to get the socket.
+          if (isForbidden.getAsBoolean()) {
+            leg.reset(ResetReason.DENIED);
+            request.answer().onRefused(Refusal.NOT_ALLOWED.told);
+          } else {
+            request.answer().onConnected(leg);
+          }
         });
   }
 
