@@ -33,8 +33,12 @@ public final class CertificateFile {
 
   private static final int MAX_AUTHORITIES_BYTES = 4 << 20;
   private static final int MAX_CHAIN = 10;
+  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 .]{1,64})-----");
   private static final Pattern CERTIFICATE_BLOCK =
       Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END");
+
+  /// Labels of blocks that have certificates in a form that is not read.
+  private static final Pattern OTHER_FORM = Pattern.compile(".+ CERTIFICATE|PKCS7|CMS");
 
   private CertificateFile() {}
 
@@ -96,6 +100,7 @@ public final class CertificateFile {
       throw new PkiException("has no usable CA: " + skipped.getFirst());
     }
     comments.forEach(block -> warnings.accept(skipWarning(file, block.cause())));
+    nameOtherForms(file, blocks.stream().map(PemObject::getType).toList(), warnings);
     skipped.forEach(why -> warnings.accept(skipWarning(file, why)));
     return List.copyOf(usable);
   }
@@ -110,6 +115,8 @@ public final class CertificateFile {
         PemComments.remove(
             new String(Files.readAllBytes(file), StandardCharsets.UTF_8),
             block -> warnings.accept(skipWarning(file, block.cause())));
+    nameOtherForms(
+        file, BEGIN.matcher(text).results().map(begin -> begin.group(1)).toList(), warnings);
     List<X509Certificate> usable = new ArrayList<>();
     int number = 0;
     for (MatchResult block : CERTIFICATE_BLOCK.matcher(text).results().toList()) {
@@ -129,10 +136,32 @@ public final class CertificateFile {
     return usable;
   }
 
+  /// @param labels of all blocks of the file
+  private static void nameOtherForms(Path file, List<String> labels, Consumer<String> warnings) {
+    for (int i = 0; i < labels.size(); i++) {
+      if (OTHER_FORM.matcher(labels.get(i)).matches()) {
+        String why = "block %d has the label %s".formatted(i + 1, withConversion(labels.get(i)));
+        warnings.accept(skipWarning(file, why));
+      }
+    }
+  }
+
+  /// Adds the command that makes a `CERTIFICATE` of it, if there is one.
+  private static String withConversion(String label) {
+    return switch (label) {
+      case "TRUSTED CERTIFICATE", "X509 CERTIFICATE" ->
+          label + "; openssl x509 -in OLD -out NEW converts it";
+      case "PKCS7" -> label + "; openssl pkcs7 -print_certs -in OLD -out NEW converts it";
+      default -> label;
+    };
+  }
+
+  /// The MIME decoder would ignore a `#` in front of each line.
+  ///
   /// @return no bytes if it is not Base64
   private static byte[] decode(String base64) {
     try {
-      return Base64.getMimeDecoder().decode(base64);
+      return Base64.getDecoder().decode(base64.replaceAll("\\s", ""));
     } catch (IllegalArgumentException _) {
       return new byte[0];
     }
@@ -161,16 +190,7 @@ public final class CertificateFile {
     List<PemObject> certificates =
         blocks.stream().filter(block -> block.getType().equals("CERTIFICATE")).toList();
     if (certificates.isEmpty()) {
-      String labels = PemFile.labels(blocks);
-      throw new PkiException(
-          "has no certificate, but "
-              + switch (labels) {
-                case "TRUSTED CERTIFICATE" ->
-                    labels + "; openssl x509 -in OLD -out NEW converts it";
-                case "PKCS7" ->
-                    labels + "; openssl pkcs7 -print_certs -in OLD -out NEW converts it";
-                default -> labels;
-              });
+      throw new PkiException("has no certificate, but " + withConversion(PemFile.labels(blocks)));
     }
     return certificates;
   }

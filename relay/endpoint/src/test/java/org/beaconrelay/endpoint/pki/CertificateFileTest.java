@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.beaconrelay.protocol.InfoHash;
@@ -18,6 +19,8 @@ import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// See `InfoHashCommandTest` for the messages about other files.
 final class CertificateFileTest {
@@ -53,6 +56,41 @@ final class CertificateFileTest {
             () -> CertificateFile.parse(ca.certificatePem().repeat(2).getBytes(US_ASCII)))
         .isInstanceOf(PkiException.class)
         .hasMessageStartingWith("has 2 certificates");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TRUSTED CERTIFICATE", "X509 CERTIFICATE", "PKCS7"})
+  void namesEachCaWithAnotherLabel(String label, @TempDir Path directory) throws Exception {
+    String other = bridge.certificatePem().replace("CERTIFICATE", label);
+    Path file =
+        Files.writeString(
+            directory.resolve("cas.pem"), other + ca.certificatePem() + ca.keyPem() + other);
+    List<String> ofOption = new ArrayList<>();
+    List<String> ofHost = new ArrayList<>();
+
+    assertThat(CertificateFile.readAuthorities(file, ofOption::add))
+        .containsExactly(ca.certificate());
+    assertThat(CertificateFile.readHostBundle(file, ofHost::add)).containsExactly(ca.certificate());
+    assertThat(ofOption)
+        .isEqualTo(ofHost)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("a CA is skipped: block 1 has the label " + label),
+            last -> assertThat(last).contains("a CA is skipped: block 4 has the label " + label));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(?m)^(?=[^-])", "(?=-----END)"})
+  void theHostsBundleTrustsNoCaWithACommentInside(String where, @TempDir Path directory)
+      throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("bundle"),
+            bridge.certificatePem().replaceAll(where, "#") + ca.certificatePem().indent(2));
+    List<String> warnings = new ArrayList<>();
+
+    assertThat(CertificateFile.readHostBundle(file, warnings::add))
+        .containsExactly(ca.certificate());
+    assertThat(warnings).singleElement().asString().endsWith("number 1 is damaged");
   }
 
   // ---- chains
