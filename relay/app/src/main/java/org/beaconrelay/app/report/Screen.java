@@ -1,8 +1,14 @@
 package org.beaconrelay.app.report;
 
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.linux.Syscalls;
@@ -77,9 +83,55 @@ final class Screen {
     return !out.checkError();
   }
 
+  /// Makes the names of a column safe and short, and keeps them different. Those that would look
+  /// the same show where they begin to differ, and get a number if that is not enough.
+  ///
+  /// @param maxCells at least 7
+  /// @return in the same order
+  static List<String> fit(List<String> names, int maxCells) {
+    Map<String, List<String>> byLook =
+        names.stream()
+            .distinct()
+            .sorted()
+            .collect(
+                Collectors.groupingBy(
+                    name -> fit(name, maxCells), TreeMap::new, Collectors.toList()));
+    Set<String> taken = new HashSet<>(names.stream().map(Quoted::line).toList());
+    Map<String, String> shown = new HashMap<>();
+    byLook.forEach(
+        (look, alike) -> {
+          for (String name : alike) {
+            String text = Quoted.line(name);
+            if (cells(text) > maxCells) {
+              String unnumbered =
+                  alike.size() == 1 ? look : aroundDifference(text, alike, maxCells);
+              text = unnumbered;
+              for (int number = 2; !taken.add(text); number++) {
+                String mark = "#" + number;
+                text = head(unnumbered, maxCells - mark.length()) + mark;
+              }
+            }
+            shown.put(name, text);
+          }
+        });
+    return names.stream().map(shown::get).toList();
+  }
+
+  private static String aroundDifference(String safe, List<String> alike, int maxCells) {
+    String common = safe;
+    for (String other : alike.stream().map(Quoted::line).toList()) {
+      while (!other.startsWith(common)) {
+        common = common.substring(0, common.offsetByCodePoints(common.length(), -1));
+      }
+    }
+    String before = tail(common, (maxCells - 2 * GAP.length()) / 2);
+    String text = (before.equals(common) ? "" : GAP) + before + safe.substring(common.length());
+    return cells(text) <= maxCells ? text : head(text, maxCells - GAP.length()) + GAP;
+  }
+
   /// Makes a name safe, and shortens it in the middle: the names of a fleet often differ only at
   /// their ends. A subject first loses what precedes its common name, such as a mail address.
-  static String fit(String name, int maxCells) {
+  private static String fit(String name, int maxCells) {
     String safe = Quoted.line(name);
     if (cells(safe) <= maxCells) {
       return safe;
@@ -89,7 +141,11 @@ final class Screen {
       return fit(GAP + safe.substring(commonName + 1), maxCells);
     }
     int room = maxCells - GAP.length();
-    return head(safe, room - room / 2) + GAP + reversed(head(reversed(safe), room / 2));
+    return head(safe, room - room / 2) + GAP + tail(safe, room / 2);
+  }
+
+  private static String tail(String text, int maxCells) {
+    return reversed(head(reversed(text), maxCells));
   }
 
   private static String reversed(String text) {

@@ -147,7 +147,7 @@ final class TopView {
       append(
           lines,
           (field.equals("name") ? table.noun : field).toUpperCase(Locale.ROOT),
-          rows.stream().map(row -> Screen.fit(row.at("/" + field).text(), cells)),
+          Screen.fit(rows.stream().map(row -> row.at("/" + field).text()).toList(), cells).stream(),
           false);
     }
     if (rest.kind() != Kind.NULL) {

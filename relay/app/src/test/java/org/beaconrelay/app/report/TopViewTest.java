@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.text.JsonValue;
 import org.beaconrelay.server.linux.Syscalls.WindowSize;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,38 @@ final class TopViewTest {
           """)
   void aNameIsHarmlessAndFits(String name, String shown) throws IOException {
     assertThat(lines(BRIDGE.replace("NAME", name), 80).get(8)).endsWith("120ms  " + shown);
+  }
+
+  private static List<String> shownNames(int width, String... names) throws IOException {
+    String rows =
+        Stream.of(names)
+            .map("{\"name\": \"%s\", \"open\": 1}"::formatted)
+            .collect(Collectors.joining(","));
+    String page = "{\"role\": \"bridge\", \"brokers\": {\"rows\": [%s]}}".formatted(rows);
+    return lines(page, width).stream().skip(3).map(line -> line.substring(7)).toList();
+  }
+
+  @Test
+  void namesThatWouldLookTheSameShowTheirDifference() throws IOException {
+    String subject = "serialNumber=PLANT-000%d,CN=edge-gateway,O=Example Industries";
+    assertThat(shownNames(37, subject.formatted(2), subject.formatted(1)))
+        .containsExactly("..ber=PLANT-0002,CN=edge-gat..", "..ber=PLANT-0001,CN=edge-gat..");
+  }
+
+  @Test
+  void shortenedNamesDifferAtEveryWidth() throws IOException {
+    String[] names =
+        Stream.of("1-1", "1-2", "2-1", "2-2")
+            .map(pair -> pair.replace("-", "x".repeat(40)))
+            .map(middle -> "a".repeat(40) + middle + "z".repeat(40))
+            .toArray(String[]::new);
+    for (int width = 14; width < 140; width++) {
+      int room = width - 7;
+      assertThat(shownNames(width, names))
+          .hasSize(names.length)
+          .doesNotHaveDuplicates()
+          .allMatch(name -> name.length() <= room);
+    }
   }
 
   @Test
