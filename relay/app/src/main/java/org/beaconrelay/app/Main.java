@@ -111,6 +111,7 @@ public final class Main {
     }
     if (innermost.commandSpec().userObject() instanceof Subcommand command) {
       ListOptions.refuseEmptyEntries(innermost);
+      ListOptions.refuseNamesAroundServices(innermost);
       return command.run(innermost, terminal);
     }
     asked.usage(terminal.err(), Ansi.OFF);

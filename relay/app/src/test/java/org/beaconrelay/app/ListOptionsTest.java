@@ -67,4 +67,27 @@ final class ListOptionsTest {
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
     assertThat(identity.all().getFirst().services()).containsExactly("db", "vault", "web");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "change app --services vault db",
+        "change app --services vault ,db",
+        "change app --services=vault --wait 1s db",
+        "invite app --services vault db"
+      })
+  void refusesNamesOnBothSidesOfTheServices(String arguments) {
+    Outcome outcome = Outcome.of((arguments + " --identity=" + folder).split(" ", -1));
+    assertThat(outcome.err()).contains("on both sides of --services", "--services vault,db");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"invite a b --services vault", "invite --services vault a b"})
+  void acceptsNamesOnOneSide(String arguments) throws Exception {
+    BridgeFolder identity = BridgeFolder.openOrCreate(folder, InstantSource.system());
+    identity.setRelay(Map.of("relay", "relay.example.com:443"));
+    Outcome outcome = Outcome.of((arguments + " --identity=" + folder).split(" ", -1));
+    assertThat(identity.all()).as(outcome.err()).hasSize(2);
+  }
 }
