@@ -148,7 +148,9 @@ public final class CheckCommand implements Subcommand {
             BuildInfo.sha256(),
             "on this host: version %s, commit %s".formatted(build.version(), build.commit())));
     return new CheckConclusion(
-        new Report(UntestedServices.addTo(sections), roots, path.reach()), role, process);
+        new Report(UntestedServices.addTo(sections, subject.askedForHealth()), roots, path.reach()),
+        role,
+        process);
   }
 
   private static Section configuration(OptionValues values, List<Path> files) {

@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.values.TlsName;
 import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.check.BridgeCheck;
 import org.beaconrelay.endpoint.check.BrokerCheck;
@@ -29,6 +31,8 @@ import org.beaconrelay.endpoint.check.Invited;
 import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.FileRights;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -49,11 +53,13 @@ final class CheckConfig {
   ///
   /// @param store null unless it is a bridge with a secret store
   /// @param process null if the running process cannot be asked
+  /// @param askedForHealth see [UntestedServices#addTo]
   record Subject(
       PathCheck.Subject path,
       @Nullable StoreCheck store,
       @Nullable ProcessCheck process,
-      AnswerCheck answers) {}
+      AnswerCheck answers,
+      Set<String> askedForHealth) {}
 
   private CheckConfig() {}
 
@@ -132,7 +138,8 @@ final class CheckConfig {
             names),
         null,
         ProcessCheck.of(config.endpoint()),
-        AnswerCheck.ofBroker(config.settings().listen()));
+        AnswerCheck.ofBroker(config.settings().listen()),
+        Set.of());
   }
 
   private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {
@@ -160,7 +167,17 @@ final class CheckConfig {
             ? null
             : new StoreCheck(config.store(), config.endpoint().admin().orElse(null)),
         ProcessCheck.of(config.endpoint()),
-        AnswerCheck.ofBridge(services));
+        AnswerCheck.ofBridge(services),
+        services.stream()
+            .filter(service -> isAt(config.healthChecks().get(service.offeredName()), service))
+            .map(service -> BridgeCheck.nameOf(service, services))
+            .collect(Collectors.toSet()));
+  }
+
+  private static boolean isAt(@Nullable URI url, NamedService service) {
+    return url != null
+        && service.address() instanceof ServiceAddress.Tcp(HostPort target)
+        && Urls.server(url).toString().equalsIgnoreCase(target.toString());
   }
 
   private static BridgeCheck.Hashes hashesOf(BridgeConfig config, OptionValues values) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.beaconrelay.app.report.ProcessStatus;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
@@ -59,7 +60,7 @@ final class CheckConclusionTest {
                 new ProcessStatus(
                     "broker", true, List.of(), List.of(), List.of(), true, false, Map.of()));
     List<Section> path = List.of(new Section("relay a", List.of(lines)));
-    Report report = new Report(UntestedServices.addTo(path), List.of(), EACH_SERVICE);
+    Report report = new Report(UntestedServices.addTo(path, Set.of("db")), List.of(), EACH_SERVICE);
     return new CheckConclusion(report, Role.BROKER, process).text();
   }
 

@@ -9,6 +9,7 @@ import static org.beaconrelay.app.terminal.ExitCode.USAGE;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -515,7 +516,8 @@ final class CheckIT {
     assertThat(directory).doesNotExist();
     assertThat(brokers()).containsPattern("once +invited ");
 
-    InetSocketAddress listening = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    InetSocketAddress listening =
+        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), StablePorts.next());
     String listen = "--listen=127.0.0.1:%d=plain".formatted(listening.getPort());
     BeaconProcess broker = run("broker", once, identity("once"), listen);
     broker.awaitReady();
@@ -605,6 +607,23 @@ final class CheckIT {
       assertThat(result.conclusion())
           .startsWith("Callers of b may not be served through this bridge");
       assertThat(result.toString()).doesNotContain("hush");
+    }
+  }
+
+  @Test
+  void aHealthCheckAtAnotherPortIsNoAnswerOfTheService() throws Exception {
+    try (LoopbackServer own = answering(200);
+        LoopbackServer other = answering(200)) {
+      CheckResult result =
+          check(
+              relayOption(),
+              pinOption(),
+              identity("bridge"),
+              "--service=a=%s,b=%s".formatted(own.address(), other.address()),
+              "--health-check=a=http://" + own.address(),
+              "--health-check=b=http://" + own.address());
+
+      assertThat(result.conclusion()).contains("Not tested: whether b answers");
     }
   }
 
