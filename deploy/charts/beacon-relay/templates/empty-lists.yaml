@@ -1,7 +1,8 @@
 {{- /* Kubernetes and the relay take an empty list as no limit. Somebody who removes the last entry does not mean that. */ -}}
 {{- /*
 Takes a list: the name of a part of a NetworkPolicy, and its value. Nothing in it may be null or empty, except a selector
-that is written as {}, and the values of an operator that takes none.
+that is written as {}, and the values of an operator that takes none. A peer or selector may have no unknown key,
+which the API server can drop.
 */ -}}
 {{- define "relay.checkEntries" -}}
 {{- $name := first . }}
@@ -12,7 +13,16 @@ that is written as {}, and the values of an operator that takes none.
 {{- if or (kindIs "invalid" $value) (and (or $isMap $isList) (not $value) (not $mayBeEmpty)) }}
 {{- fail (printf "%s is empty, which Kubernetes can take as no limit: fill it in. If you mean no limit, remove it, or write a whole selector as {}" $name) }}
 {{- else if or $isMap $isList }}
+{{- $known := list }}
+{{- if regexMatch `\]\.(pod|namespace)Selector$` $name }}
+{{- $known = list "matchLabels" "matchExpressions" }}
+{{- else if regexMatch `\.(clients|from|to)\[\d+\]$` $name }}
+{{- $known = list "podSelector" "namespaceSelector" "ipBlock" }}
+{{- end }}
 {{- range $key, $entry := $value }}
+{{- if and $known (not (has $key $known)) }}
+{{- fail (printf "%s has the unknown key %v, which Kubernetes can drop, and then admit more pods. Use only: %s" $name $key (join ", " $known)) }}
+{{- end }}
 {{- include "relay.checkEntries" (list (printf (ternary "%s.%v" "%s[%v]" $isMap) $name $key) $entry) }}
 {{- end }}
 {{- end }}

@@ -74,6 +74,22 @@ final class EmptySelectorsIT {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{podSelector: {app: shop}} | .podSelector has the unknown key app",
+        "{namespaceSelector: {matchLabels: {a: b}, c: d}} | .namespaceSelector has the unknown key"
+            + " c",
+        "{namespaceSelector: {}, podselector: {matchLabels: {a: b}}} | [0] has the unknown key"
+            + " podselector"
+      })
+  void refusesAKeyThatKubernetesWouldDrop(String peer, String problem) {
+    for (Values values : withPeer(peer)) {
+      assertThatThrownBy(values::render, values.text).hasMessageContaining(problem);
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "{namespaceSelector: {}, podSelector: {}}",
