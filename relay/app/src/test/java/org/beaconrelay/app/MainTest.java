@@ -39,6 +39,15 @@ final class MainTest {
         "broker --ready 2          | unknown option \"--ready\"; did you mean --relay?",
         "bridge --key k --lisen x  | unknown option at position 4",
         "broker --key k --lisen x  | unknown option at position 4; did you mean --listen?",
+        "broker --key k --lisen x --lisen y | unknown option at position 4; did you mean --listen?",
+        "broker --key=k --a-piece  | unknown option at position 3",
+        "broker --invite a --piece | unknown option at position 4",
+        "broker --invite @f --tokn x | unknown option \"--tokn\"",
+        "broker --tokn x --key k   | unknown option \"--tokn\"",
+        "broker --key k --relay r --tokn=x | unknown option \"--tokn\"",
+        "broker --key k --relay r --ToKn | unknown option at position 6",
+        "relay --tls off off --admin off | unexpected argument at position 4. Write --option VALUE,"
+            + " and put quotes around a value with blanks",
         "pki --in x                | unknown option \"--in\"",
         "pki x                     | unexpected argument at position 2. Write --option VALUE, and"
             + " put quotes around a value with blanks",
