@@ -74,6 +74,11 @@ public abstract class BridgeIdentity {
   private volatile long readNs;
 
   protected BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
+    if (!ca.key().getAlgorithm().equals("EC")) {
+      throw new PkiException(
+          "has a bridge CA without an EC key, so Beacon cannot issue certificates with it. Use an"
+              + " empty identity, or give your own certificates with --ca, --cert and --key");
+    }
     this.authority = new CertificateAuthority(ca, clock);
     this.clock = Timing.of(clock);
     this.readNs = this.clock.nanoTime();

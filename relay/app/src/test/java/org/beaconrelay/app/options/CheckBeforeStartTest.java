@@ -147,6 +147,27 @@ final class CheckBeforeStartTest {
     assertPasses(line);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ed25519", "rsa:2048"})
+  @Needs("openssl")
+  void refusesACaWithWhichTheBridgeCannotSign(String kind) throws Exception {
+    String request = "openssl req -x509 -nodes -subj /CN=own -keyout - -newkey " + kind;
+    Process openssl =
+        new ProcessBuilder(request.split(" ", -1))
+            .redirectOutput(folder.resolve("kept/bridge-ca.pem").toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    assertThat(openssl.waitFor()).isZero();
+
+    String start =
+        "bridge --admin=off --identity=%s/kept %s".formatted(folder, REQUIRED.get("bridge"));
+    for (Outcome outcome :
+        List.of(check("bridge --identity=DIR/kept"), Outcome.of(start.split(" ", -1)))) {
+      assertThat(outcome.exitCode()).isNotZero();
+      assertThat(outcome.err()).contains("has a bridge CA without an EC key");
+    }
+  }
+
   @Test
   void passesBesideTheRunningProcess() throws IOException {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
