@@ -130,6 +130,15 @@ final class DefaultServiceIT extends ClosesParts {
   }
 
   @Test
+  void aServiceThatIsNamedLikeAPortIsNotTheDefault() throws Exception {
+    startBridge(List.of(tcp("5432", db)), 10);
+    Broker broker = broker("", "5432");
+
+    brokerSaid.awaitProblem("Write --listen ADDRESS=5432");
+    assertThat(call(broker, 1)).isEqualTo(DB);
+  }
+
+  @Test
   void getsNoCallerOfAnUnknownService() throws Exception {
     startBridge();
     Broker broker = broker("mail");

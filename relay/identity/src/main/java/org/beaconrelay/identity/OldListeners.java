@@ -24,16 +24,27 @@ final class OldListeners {
   /// @param offered the saved text of the [OfferedServices]
   /// @return never empty
   static SortedSet<String> meantBy(ServiceList list, String offered) {
+    Set<String> allowed = list.allowed();
+    SortedMap<Integer, Set<String>> byAge = byAge(allowed, offered);
     SortedSet<String> meant = list.meantBefore();
-    if (meant.isEmpty()) {
-      Set<String> allowed = list.allowed();
-      meant.addAll(oldestOf(allowed, offered));
-      meant.addAll(allowed.stream().filter(ServiceOffer::isListedDefault).toList());
+    boolean isListOfInvitation = meant.isEmpty() && !allowed.isEmpty();
+    if (meant.isEmpty() && byAge.isEmpty()) {
+      meant.addAll(allowed.isEmpty() ? Set.of(ServiceList.ALL) : allowed);
+    } else if (meant.isEmpty()) {
+      meant.addAll(byAge.firstEntry().getValue());
+    }
+    // `!vault#0` says that a default service has stood in place of that one.
+    String replaced = "!" + meant.first() + "#0";
+    if (isListOfInvitation || OfferedServices.wordsOf(offered).anyMatch(replaced::equals)) {
+      byAge.values().stream()
+          .flatMap(Set::stream)
+          .filter(ServiceOffer::isListedDefault)
+          .forEach(meant::add);
     }
     return meant;
   }
 
-  private static Set<String> oldestOf(Set<String> allowed, String offered) {
+  private static SortedMap<Integer, Set<String>> byAge(Set<String> allowed, String offered) {
     SortedMap<Integer, Set<String>> byAge = new TreeMap<>();
     for (String word : OfferedServices.wordsOf(offered).toList()) {
       Matcher parts = NUMBERED.matcher(word);
@@ -46,9 +57,6 @@ final class OldListeners {
             .add(parts.group(1));
       }
     }
-    if (byAge.isEmpty()) {
-      return allowed.isEmpty() ? Set.of(ServiceList.ALL) : allowed;
-    }
-    return byAge.firstEntry().getValue();
+    return byAge;
   }
 }

@@ -60,7 +60,21 @@ final class OldListenersTest {
 
     assertThat(meant(invite("all"))).contains("default:8200");
     assertThat(meant(invite("by-port", "8200", "db"))).contains("default:8200");
-    assertThat(meant(invite("later", "web", "default:9000"))).contains("default:9000");
+    assertThat(meant(invite("later", "web", "default:8200"))).contains("default:8200");
+  }
+
+  @Test
+  void aDefaultServiceThatWasOnlyPlannedDoesNotCount() throws Exception {
+    save("vault vault#1");
+
+    assertThat(meant(invite("planned", "vault", "default:9000"))).containsExactly("vault");
+  }
+
+  @Test
+  void aDefaultServiceCountsIfItHasReplacedTheOldestOne() throws Exception {
+    save("!vault#0 default:8200#2 vault vault#1");
+
+    assertThat(meant(invite("all"))).containsExactly("default:8200", "vault");
   }
 
   @Test
