@@ -110,7 +110,7 @@ final class PackagedFilesTest {
   @Test
   void reportsAFileWithATypingError() throws IOException {
     Files.writeString(folder.resolve("broker.conf"), "lisen=127.0.0.1:1\n", APPEND);
-    assertThat(check(Map.of()).out()).contains("broker.conf", "lisen");
+    assertThat(check(Map.of()).out()).contains("broker.conf line ", "did you mean listen?");
   }
 
   @Test

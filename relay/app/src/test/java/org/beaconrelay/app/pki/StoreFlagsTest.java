@@ -56,7 +56,8 @@ final class StoreFlagsTest {
     OptionValues values = read(STORE.replace("store", "stroe"), Map.of());
 
     assertThat(values.isGiven(OptionSet.CONFIG)).isTrue();
-    assertThat(values.problems().lines()).anyMatch(line -> line.contains("identity-stroe"));
+    assertThat(values.problems().lines())
+        .anyMatch(line -> line.contains("did you mean identity-store?"));
   }
 
   @Test
