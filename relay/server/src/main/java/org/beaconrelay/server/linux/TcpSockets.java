@@ -162,10 +162,13 @@ public final class TcpSockets {
     if (fd < 0) {
       return false;
     }
-    try (Arena arena = Arena.ofConfined()) {
+    try {
       // Without a connection this answers ENOTCONN, but Linux ends the stream all the same.
       libc.shutdown(fd, SHUT_RD);
-      MemorySegment pollFd = arena.allocateFrom(JAVA_INT, fd, 0);
+      // Memory of a further kind, such as a confined arena's, makes each splice allocate: decision
+      // 12.
+      MemorySegment pollFd = Arena.ofAuto().allocate(2 * Integer.BYTES, Integer.BYTES);
+      pollFd.set(JAVA_INT, 0, fd);
       pollFd.set(JAVA_SHORT, EVENTS_OFFSET, (short) Readiness.END_OF_STREAM);
       return libc.poll(pollFd, 1, 0) > 0
           && (pollFd.get(JAVA_SHORT, REVENTS_OFFSET) & Readiness.END_OF_STREAM) != 0;
