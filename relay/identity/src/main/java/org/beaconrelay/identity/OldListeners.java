@@ -36,10 +36,11 @@ final class OldListeners {
     // `!vault#0` says that a default service has stood in place of that one.
     String replaced = "!" + meant.first() + "#0";
     if (isListOfInvitation || OfferedServices.wordsOf(offered).anyMatch(replaced::equals)) {
-      byAge.values().stream()
-          .flatMap(Set::stream)
-          .filter(ServiceOffer::isListedDefault)
-          .forEach(meant::add);
+      meant.addAll(
+          byAge.values().stream()
+              .flatMap(Set::stream)
+              .filter(ServiceOffer::isListedDefault)
+              .toList());
     }
     return meant;
   }
