@@ -63,6 +63,12 @@ final class ManualTest {
         .doesNotContainPattern("\\b(openssl|cut|sed|cron)\\b");
   }
 
+  /// With an empty variable in its filter, such a command ends every connection of the host.
+  @Test
+  void showsNoCommandThatDestroysSockets() throws IOException {
+    assertThat(pagesWith("\\bss .*(-[a-zA-Z]*K|--kill)")).isEmpty();
+  }
+
   private List<String> pagesWith(String pattern) throws IOException {
     List<String> found = new ArrayList<>();
     for (Path page : manual.pages()) {
