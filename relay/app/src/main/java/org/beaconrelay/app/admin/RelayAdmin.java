@@ -121,7 +121,7 @@ public final class RelayAdmin extends ServiceAdmin {
 
   @Override
   Response home() {
-    return statusPage.build();
+    return statusPage.answer();
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// `/`: the status page for browsers. It is one document that contains its styles, scripts and the
 /// chart library, so it needs no other host. Its Content-Security-Policy forbids everything else.
@@ -44,7 +45,17 @@ final class StatusPage {
           .map(name -> resource("page/" + name))
           .collect(Collectors.joining("\n", "\n", ""));
 
-  Response build() {
+  /// Built at the first request, because most relays never get one.
+  private @Nullable Response cached;
+
+  synchronized Response answer() {
+    if (cached == null) {
+      cached = build();
+    }
+    return cached;
+  }
+
+  private Response build() {
     String html =
         template.replace("@STYLE@", style).replace("@UPLOT@", charts).replace("@SCRIPT@", script);
     String policy =
