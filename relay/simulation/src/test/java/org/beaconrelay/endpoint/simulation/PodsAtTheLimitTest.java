@@ -16,39 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Processes of one invitation share `--max-connections` and its queue.
-final class PodsAtTheLimitTest {
-  private static final int LIMIT = 20;
-  private static final int MAX_QUEUED = 1_024;
+final class PodsAtTheLimitTest extends PodsOfOneBridge {
   private static final long LEAK_MS = 200_000;
-
-  /// Enough for a few round trips.
-  private static final long SOON_MS = 1_000;
-
-  private final World world = new World(1);
-  private final SimBridge bridge;
-
-  PodsAtTheLimitTest() {
-    world.excuses.allowAll();
-    world.settings.maxConnections = LIMIT;
-    world.settings.revokes = true;
-    world.addRelay();
-    bridge = world.addBridge();
-  }
-
-  private SimBroker pod(String invitation) {
-    SimBroker pod = world.addBroker(SimCertificate.lasting(invitation));
-    world.time.run(3 * SOON_MS);
-    return pod;
-  }
-
-  private List<Exchange> call(SimBroker pod, int count, long idleMs) {
-    List<Exchange> calls =
-        IntStream.range(0, count)
-            .mapToObj(_ -> pod.call(Script.sending(100).idleFor(idleMs), Script.answering(100)))
-            .toList();
-    world.time.run(SOON_MS);
-    return calls;
-  }
 
   private static void openMany(RawEnd pod, int count) {
     pod.send(IntStream.rangeClosed(1, count).mapToObj(n -> open(n, 0)).toArray(byte[][]::new));

@@ -16,37 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Callers that wait for the address of a service use none of `--max-connections`.
-final class SilentDnsTest {
-  private static final int LIMIT = 20;
-  private static final int MAX_QUEUED = 1_024;
-  private static final long SOON_MS = 1_000;
-
-  private final World world = new World(1);
-  private final SimBridge bridge;
-
-  SilentDnsTest() {
-    world.excuses.allowAll();
-    world.settings.maxConnections = LIMIT;
-    world.settings.revokes = true;
-    world.addRelay();
-    bridge = world.addBridge();
-  }
-
-  private SimBroker pod(String invitation) {
-    SimBroker pod = world.addBroker(SimCertificate.lasting(invitation));
-    world.time.run(3 * SOON_MS);
-    return pod;
-  }
-
-  private List<Exchange> call(SimBroker pod, int count, long idleMs) {
-    List<Exchange> calls =
-        IntStream.range(0, count)
-            .mapToObj(_ -> pod.call(Script.sending(100).idleFor(idleMs), Script.answering(100)))
-            .toList();
-    world.time.run(SOON_MS);
-    return calls;
-  }
-
+final class SilentDnsTest extends PodsOfOneBridge {
   private void answer(boolean isFound) {
     assertThat(bridge.lookups).as("one lookup for all callers").hasSize(1);
     bridge.lacksAddress = !isFound;
