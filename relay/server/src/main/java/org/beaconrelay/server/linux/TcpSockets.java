@@ -165,8 +165,8 @@ public final class TcpSockets {
     try {
       // Without a connection this answers ENOTCONN, but Linux ends the stream all the same.
       libc.shutdown(fd, SHUT_RD);
-      // Memory of a further kind, such as a confined arena's, makes each splice allocate: decision
-      // 12.
+      // Not a confined arena: after one use of that, C2 no longer removes the allocation in each
+      // splice(2).
       MemorySegment pollFd = Arena.ofAuto().allocate(2 * Integer.BYTES, Integer.BYTES);
       pollFd.set(JAVA_INT, 0, fd);
       pollFd.set(JAVA_SHORT, EVENTS_OFFSET, (short) Readiness.END_OF_STREAM);

@@ -81,9 +81,10 @@ final class ConnectionQueue {
     return open.get();
   }
 
-  /// Those, and the ones that wait for DNS. Any thread.
+  /// The connections that have room or wait for DNS. Any thread.
   int unfinished() {
-    return resolving.get() + open.get(); // in the order in which a connection passes them
+    // In this order, a connection that gets room meanwhile is not missed.
+    return resolving.get() + open.get();
   }
 
   List<LocalLeg> legs() {
@@ -121,7 +122,8 @@ final class ConnectionQueue {
     }
   }
 
-  /// Silent DNS can take half a minute. With room, these requests would fill the bridge meanwhile.
+  /// The request gets no room yet: silent DNS takes half a minute, and its callers would fill the
+  /// bridge.
   private void lookUp(Guest.Request request, ConnectionLane lane) {
     long beganNs = loop.turnNs();
     lane.resolving.add(request);
@@ -130,19 +132,24 @@ final class ConnectionQueue {
         request.service(),
         isFound ->
             askIfAwaited(
-                request,
-                isAwaited -> {
-                  if (lane.resolving.remove(request) && !isClosed) {
-                    if (!isFound) {
-                      calls.refuse(request, Refusal.UNREACHABLE);
-                    } else if (isAwaited && calls.checkAccess(request)) {
-                      Entry entry = new Entry(request, lane);
-                      entry.lookupNs = loop.turnNs() - beganNs;
-                      place(entry, loop.nowMs());
-                    }
-                  }
-                  resolving.decrementAndGet();
-                }));
+                request, isAwaited -> endLookup(request, lane, beganNs, isFound, isAwaited)));
+  }
+
+  private void endLookup(
+      Guest.Request request,
+      ConnectionLane lane,
+      long beganNs,
+      boolean isFound,
+      boolean isAwaited) {
+    boolean wasWaiting = lane.resolving.remove(request) && !isClosed;
+    if (wasWaiting && !isFound) {
+      calls.refuse(request, Refusal.UNREACHABLE);
+    } else if (wasWaiting && isAwaited && calls.checkAccess(request)) {
+      Entry entry = new Entry(request, lane);
+      entry.lookupNs = loop.turnNs() - beganNs;
+      place(entry, loop.nowMs());
+    }
+    resolving.decrementAndGet();
   }
 
   private void place(Entry entry, long nowMs) {

@@ -79,7 +79,8 @@ final class ServiceCalls {
           listener.onOpened(request.guest(), service, request.open(), leg, connectNs);
           loop.execute(() -> onConnected.accept(leg));
           leg.socket().whenClosed(() -> loop.execute(onEnd));
-          // Asked last: if the service is lost from now on, the plan is about to get the socket.
+          // The plan gets the socket first, so it resets it if the broker loses the service after
+          // this check.
           if (isForbidden.getAsBoolean()) {
             leg.reset(ResetReason.DENIED);
             request.answer().onRefused(Refusal.NOT_ALLOWED.told);
