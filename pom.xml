@@ -66,7 +66,7 @@
     <io_uring.skip>true</io_uring.skip>
     <!-- The tests of a module may take this long; 0 = no limit. -->
     <unit.timeoutS>1200</unit.timeoutS>
-    <it.timeoutS>2400</it.timeoutS>
+    <it.timeoutS>7200</it.timeoutS>
     <!-- One test may take this long, unless it has a timeout of its own. -->
     <unit.testTimeout>2 m</unit.testTimeout>
     <it.testTimeout>5 m</it.testTimeout>
@@ -554,7 +554,6 @@
         <!-- Most slow tests wait for processes and for time to pass. -->
         <it.forks>5</it.forks>
         <io_uring.skip>false</io_uring.skip>
-        <test.casesPercent>25</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
     </profile>
