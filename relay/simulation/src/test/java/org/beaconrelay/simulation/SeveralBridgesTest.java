@@ -663,6 +663,55 @@ final class SeveralBridgesTest {
     assertThat(broker.plan.bridges()).hasSize(3);
   }
 
+  /// The broker has missed the start of a second bridge, and meets that one first after an outage.
+  private void meetNewBridgeFirst(long firstIsLateMs) {
+    world.addBridge();
+    world.time.run(1_000);
+    bridge(0).goOffline(firstIsLateMs);
+    relay.kill();
+    world.time.run(100);
+    relay.start();
+  }
+
+  @Test
+  void aBridgeThatSeemedReplacedIsFoundAgainForTheNextCallers() {
+    SimBroker broker = start(1);
+    meetNewBridgeFirst(5_000);
+    world.time.run(Timeouts.LIST_MS + 5_000);
+
+    assertThat(at(bridge(0), requests(broker, 10))).isPositive();
+    finishWhole();
+  }
+
+  @Test
+  void connectionsReturnToABridgeThatSeemedReplaced() {
+    SimBroker broker = start(1);
+    pool(broker, 3, 60_000);
+    meetNewBridgeFirst(5_000);
+
+    finishWhole();
+  }
+
+  @Test
+  void aNewBridgeWithOtherServicesReplacesNone() {
+    SimBroker broker = start(1);
+    world.settings.service = "another";
+    meetNewBridgeFirst(5_000);
+    world.time.run(14_000);
+
+    assertThat(broker.plan.bridges()).hasSize(2);
+  }
+
+  @Test
+  void aNewBridgeReplacesNoneOfSeveral() {
+    SimBroker broker = start(2);
+    bridge(1).goOffline(5_000);
+    meetNewBridgeFirst(5_000);
+    world.time.run(14_000);
+
+    assertThat(broker.plan.bridges()).hasSize(3);
+  }
+
   @Test
   void connectionsMoveWhenTheCertificateOfTheBrokerIsRenewed() {
     world.addBridge();

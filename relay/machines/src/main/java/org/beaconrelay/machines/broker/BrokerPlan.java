@@ -3,8 +3,9 @@ package org.beaconrelay.machines.broker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -19,6 +20,7 @@ import org.beaconrelay.machines.session.MemoryBudget;
 import org.beaconrelay.machines.session.PeerBudget;
 import org.beaconrelay.machines.tunnel.DeniedException;
 import org.beaconrelay.machines.tunnel.OpenRequest;
+import org.beaconrelay.machines.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
@@ -444,12 +446,13 @@ public final class BrokerPlan {
   }
 
   private void reconcileBridges(long nowMs) {
-    Set<Integer> connected = new HashSet<>();
+    Map<Integer, ServiceOffer> connected = new LinkedHashMap<>();
     bridges.stream()
         .filter(bridge -> bridge.tunnels() > 0)
-        .forEach(bridge -> connected.add(bridge.tag()));
+        .forEach(bridge -> connected.put(bridge.tag(), bridge.offer()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    Set<Integer> gone = lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs);
+    Set<Integer> gone =
+        lost.reconcile(rows.getFirst().sessions, bridges, connected.keySet(), nowMs);
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.goneTags.equals(gone)) {
         row.goneTags = gone;
