@@ -1,5 +1,5 @@
 /// The take-over at a restart. The new process begins in `TakeOver`, and the old one answers in
-/// `TakeOverListener`. `docs/take-over.md` has the protocol.
+/// `TakeOverListener`. `relay/TAKE-OVER.md` has the protocol.
 @NullMarked
 package org.beaconrelay.app.takeover;
 
