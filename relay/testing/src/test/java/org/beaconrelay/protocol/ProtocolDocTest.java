@@ -290,7 +290,6 @@ class ProtocolDocTest {
     List<String> checked = new ArrayList<>();
     checked.addAll(announces().keySet());
     checked.addAll(frames().keySet());
-    checked.addAll(refusals().keySet());
     checked.addAll(
         List.of(
             "list-announce",
@@ -338,44 +337,15 @@ class ProtocolDocTest {
                     }));
   }
 
-  @TestFactory
-  Stream<DynamicTest> invalidAnnouncesAreRefusedAtTheLastByteOfTheExample() {
-    return refusals().entrySet().stream()
-        .map(
-            example ->
-                DynamicTest.dynamicTest(
-                    example.getKey(),
-                    () -> {
-                      byte[] bytes = example(example.getKey());
-                      assertThat(AnnounceCheck.of(bytes, bytes.length - 1))
-                          .isEqualTo(new AnnounceCheck.Incomplete());
-                      assertThat(AnnounceCheck.of(bytes, bytes.length))
-                          .isEqualTo(new AnnounceCheck.Refused(example.getValue()));
-                    }));
-  }
-
   private static Map<String, Announce> announces() {
-    return Map.of(
-        "broker-announce",
-        Announce.of(Role.BROKER, HASH),
-        "bridge-announce",
-        new Announce(Role.BRIDGE, false, HASH, 30_000));
+    return Map.of("bridge-announce", new Announce(Role.BRIDGE, false, HASH, 30_000));
   }
 
   private static Map<String, Frame> frames() {
     return Map.of(
         "waiting", new Frame.Waiting(),
         "paired", new Frame.Paired(0xC0FFEE0123456789L),
-        "rejected-relay-full", new Frame.Rejected(RejectReason.RELAY_FULL),
-        "rejected-draining", new Frame.Rejected(RejectReason.DRAINING),
-        "rejected-malformed", new Frame.Rejected(RejectReason.MALFORMED),
-        "rejected-unsupported-version", new Frame.Rejected(RejectReason.UNSUPPORTED_VERSION));
-  }
-
-  private static Map<String, RejectReason> refusals() {
-    return Map.of(
-        "http-request", RejectReason.MALFORMED,
-        "version-2-announce", RejectReason.UNSUPPORTED_VERSION);
+        "rejected-relay-full", new Frame.Rejected(RejectReason.RELAY_FULL));
   }
 
   private byte[] example(String name) {

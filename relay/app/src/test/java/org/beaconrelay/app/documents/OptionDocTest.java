@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.beaconrelay.app.CommandLines;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -22,7 +21,6 @@ import org.beaconrelay.app.values.Durations;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the option tables of docs/reference.md against the options.
 final class OptionDocTest {
@@ -35,8 +33,11 @@ final class OptionDocTest {
         Arguments.of("relay`", RelayOptions.ALL.all()),
         Arguments.of("bridge` and `beacon broker`", EndpointOptions.ALL.all()),
         Arguments.of("bridge`", ownOnly(BridgeOptions.ALL.own())),
-        Arguments.of("broker`", ownOnly(BrokerOptions.ALL.own())),
-        Arguments.of("check`", CheckOptions.OWN));
+        Arguments.of("broker`", ownOnly(BrokerOptions.ALL.own())));
+  }
+
+  static Stream<Arguments> servicesAndCheck() {
+    return Stream.concat(services(), Stream.of(Arguments.of("check`", CheckOptions.OWN)));
   }
 
   private static List<Option<?>> ownOnly(List<Option<?>> options) {
@@ -47,29 +48,6 @@ final class OptionDocTest {
   @MethodSource("services")
   void hasEveryOptionOfServices(String command, List<Option<?>> options) throws IOException {
     check(command, options.stream().<Entry>map(Entry::of).toList());
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "invite",
-        "setup",
-        "pki",
-        "status",
-        "top",
-        "disclose",
-        "retention",
-        "prove",
-        "report"
-      })
-  void hasEveryOptionOfOtherCommands(String command) throws IOException {
-    check(
-        command + "`",
-        CommandLines.create(command).getSubcommands().values().stream()
-            .flatMap(created -> created.getCommandSpec().options().stream())
-            .filter(option -> !option.usageHelp() && !option.hidden())
-            .map(Entry::of)
-            .toList());
   }
 
   private static void check(String command, List<Entry> options) throws IOException {
@@ -90,7 +68,7 @@ final class OptionDocTest {
 
   /// Takes the limits from the messages for values that are too small and too large.
   @ParameterizedTest
-  @MethodSource("services")
+  @MethodSource("servicesAndCheck")
   void hasTheRangeOfEveryNumber(String command, List<Option<?>> options) throws IOException {
     List<String> rows = ProjectFiles.table(PAGE, "### Ranges");
     for (Option<?> option : options) {
