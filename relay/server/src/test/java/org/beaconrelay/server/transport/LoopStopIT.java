@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// writes. A loop must finish the read of its eventfd before it frees the buffer of that read.
 @Needs("gcc")
 final class LoopStopIT {
-  private static final int STOPS = 10_000;
+  private static final int STOPS = Seeded.cases(10_000);
   private static final String FINDING = "a write to freed memory";
 
   @TempDir private Path folder;
@@ -41,6 +43,7 @@ final class LoopStopIT {
   }
 
   @Test
+  @Tag("long")
   void noLoopWritesToFreedMemory() throws Exception {
     assertThat(runChecked(Stops.class)).contains(STOPS + " stops").doesNotContain(FINDING);
   }
@@ -60,7 +63,8 @@ final class LoopStopIT {
                 "-Dio.netty.noUnsafe=true", // as in the launcher: it decides how Netty frees memory
                 "-classpath",
                 System.getProperty("java.class.path"),
-                main.getName()));
+                main.getName(),
+                "" + STOPS));
     java.environment().put("LD_PRELOAD", checkingFree.toString());
     return run(java);
   }
@@ -80,7 +84,8 @@ final class LoopStopIT {
     private Stops() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      for (int stop = 0; stop < STOPS; stop++) {
+      int stops = Integer.parseInt(arguments[0]);
+      for (int stop = 0; stop < stops; stop++) {
         Thread waker;
         try (EventLoops loops = Transport.IO_URING.start(1)) {
           EventLoop loop = loops.loops().getFirst();
@@ -90,7 +95,7 @@ final class LoopStopIT {
         }
         waker.join();
       }
-      System.out.println(STOPS + " stops");
+      System.out.println(stops + " stops");
     }
 
     private static void wake(EventLoop loop, CompletableFuture<Void> runs) {
