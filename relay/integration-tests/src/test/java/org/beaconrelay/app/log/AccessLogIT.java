@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class AccessLogIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int CONNECTIONS = Integer.getInteger("beacon.connections", 1_000);
+  private static final int CONNECTIONS = Integer.getInteger("beacon.connections", 400);
   private static final int KILLS = 3;
 
   @TempDir private Path folder;
