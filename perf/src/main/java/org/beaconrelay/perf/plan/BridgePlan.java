@@ -114,11 +114,8 @@ final class BridgePlan {
     }
   }
 
-  /// Whether the user has set `--max-connections` without the name of a service.
   private boolean hasOwnCommonLimit() {
-    return config.isGiven(BridgeOptions.MAX_CONNECTIONS)
-        && config.get(BridgeOptions.MAX_CONNECTIONS).stream()
-            .anyMatch(given -> given.service().isEmpty());
+    return BridgeServices.givenCommonLimit(config).isPresent();
   }
 
   /// What a common limit allows if the whole load is for one service.

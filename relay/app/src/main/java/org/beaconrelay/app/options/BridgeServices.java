@@ -62,11 +62,18 @@ public final class BridgeServices {
 
   /// The `--max-connections` of all services together.
   public static int commonLimit(OptionValues values) {
+    return givenCommonLimit(values).orElse(EndpointOptions.DEFAULT_CONNECTION_COUNT);
+  }
+
+  /// Empty unless the user has set `--max-connections` without the name of a service.
+  public static Optional<Integer> givenCommonLimit(OptionValues values) {
+    if (!values.isGiven(BridgeOptions.MAX_CONNECTIONS)) {
+      return Optional.empty();
+    }
     return values.get(BridgeOptions.MAX_CONNECTIONS).stream()
         .filter(given -> given.service().isEmpty())
         .map(PerService::value)
-        .findFirst()
-        .orElse(EndpointOptions.DEFAULT_CONNECTION_COUNT);
+        .findFirst();
   }
 
   /// The `--max-connections` of single services, by the names that brokers call them.
