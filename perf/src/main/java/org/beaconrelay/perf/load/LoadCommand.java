@@ -218,7 +218,7 @@ public final class LoadCommand extends ToolCommand {
       if (runs.getLast().carriedAll()) {
         timeline.say(target.verdict(latenciesNs));
       }
-      report(scenario, timeline, baseline);
+      report(scenario, target, timeline, baseline);
       return runs.getLast().carriedAll() && !target.isMissed(latenciesNs) ? 0 : 1;
     }
   }
@@ -230,7 +230,8 @@ public final class LoadCommand extends ToolCommand {
             old -> Progress.say("There is no result. %s is from an earlier run.".formatted(old)));
   }
 
-  private void report(Scenario scenario, Timeline timeline, @Nullable Baseline baseline)
+  private void report(
+      Scenario scenario, LatencyTarget target, Timeline timeline, @Nullable Baseline baseline)
       throws IOException {
     Progress.end();
     MeasuredRuns result = new MeasuredRuns(facts, runs, timeline.percentiles());
@@ -239,7 +240,7 @@ public final class LoadCommand extends ToolCommand {
       result.write(out);
     }
     if (page != null) {
-      Files.writeString(page, new RunPage(scenario, timeline, result, baseline).toHtml());
+      Files.writeString(page, new RunPage(scenario, target, timeline, result, baseline).toHtml());
     }
   }
 

@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A run as a page: its times by percentile, its rate and times over time, and all its figures.
 record RunPage(
-    Scenario scenario, Timeline timeline, MeasuredRuns result, @Nullable Baseline baseline) {
+    Scenario scenario,
+    LatencyTarget target,
+    Timeline timeline,
+    MeasuredRuns result,
+    @Nullable Baseline baseline) {
 
   private static final double NS_PER_US = 1e3;
   private static final int NINES_OF_TARGET = 2;
@@ -73,7 +77,7 @@ record RunPage(
     } else if (!result.runs().getLast().carriedAll()) {
       title = "The load was too high";
       findings.add("The pictures show only the operations that were completed.");
-    } else if (LatencyTarget.of(scenario).isMissed(timeline.total())) {
+    } else if (target.isMissed(timeline.total())) {
       title = "The target for latency was missed";
     }
     return new Section(title, findings.stream().map(Block::paragraph).toList());
@@ -88,7 +92,7 @@ record RunPage(
   /// @param targetEndX how far the target for latency applies
   private LineChart timeChart(
       String xTitle, NavigableMap<Double, String> xTicks, List<Line> linesUs, double targetEndX) {
-    OptionalDouble targetUs = LatencyTarget.of(scenario).p99Us();
+    OptionalDouble targetUs = target.p99Us();
     Times unit = Times.unitFor(Math.max(LineChart.highest(linesUs), targetUs.orElse(0)));
     List<Limit> limits =
         targetUs.stream()
