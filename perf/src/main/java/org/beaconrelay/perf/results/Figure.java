@@ -2,8 +2,7 @@ package org.beaconrelay.perf.results;
 
 import java.util.EnumSet;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What a run measures.
 public enum Figure {
@@ -17,7 +16,7 @@ public enum Figure {
   /// Pairs whose links were still opening when they were due. That time is in their latency.
   UNPREPARED("links not open in time", "%.0f"),
   /// Marks a partial result.
-  ENDED_EARLY("PARTIAL: ended early after, s"),
+  ENDED_EARLY("PARTIAL: ended early after", Times.S),
   /// Links whose byte counts the relay has logged correctly.
   COUNTED("links counted correctly", "%.0f"),
   /// What the generator has sent, and what the relay says of that.
@@ -27,16 +26,16 @@ public enum Figure {
   IN_LOG("in the connection log, bytes", "%.0f"),
   IN_METRICS("in the metrics, bytes", "%.0f"),
   /// Of the keepalive probes of one link.
-  PROBE_INTERVAL_MIN("time between probes min, ms"),
-  PROBE_INTERVAL_P50("time between probes p50, ms"),
-  PROBE_INTERVAL_P99("time between probes p99, ms"),
-  PROBE_INTERVAL_MAX("time between probes max, ms"),
+  PROBE_INTERVAL_MIN("time between probes min", Times.MS),
+  PROBE_INTERVAL_P50("time between probes p50", Times.MS),
+  PROBE_INTERVAL_P99("time between probes p99", Times.MS),
+  PROBE_INTERVAL_MAX("time between probes max", Times.MS),
   PROBE_PACKETS("probes and answers, packets/s", "%.0f"),
   /// From when a peer vanishes until the relay's kernel gives it up.
-  NOTICED_MIN("vanished peer noticed min, s"),
-  NOTICED_P50("vanished peer noticed p50, s"),
-  NOTICED_MAX("vanished peer noticed max, s"),
-  CPU_EACH("CPU each, us"),
+  NOTICED_MIN("vanished peer noticed min", Times.S),
+  NOTICED_P50("vanished peer noticed p50", Times.S),
+  NOTICED_MAX("vanished peer noticed max", Times.S),
+  CPU_EACH("CPU each", Times.US),
   /// CPU time of the relay for each second.
   BUSY_CORES("busy cores", "%.3f"),
   /// The part of these that ends when Java has compiled the code.
@@ -52,30 +51,30 @@ public enum Figure {
   OTHER_CORES("busy cores of other programs", "%.2f"),
   /// The share of all cores that a hypervisor gave to other machines.
   STOLEN("steal time of the host, %", "%.0f"),
-  P50("latency p50, us"),
-  P90("latency p90, us"),
-  P99("latency p99, us"),
+  P50("latency p50", Times.US),
+  P90("latency p90", Times.US),
+  P99("latency p99", Times.US),
   /// What the scenario allows.
-  P99_TARGET("target for p99, us"),
+  P99_TARGET("target for p99", Times.US),
   /// The median of the seconds, so that a short pause of this host does not count.
-  P99_TYPICAL("latency p99 of a typical second, us"),
-  P99_9("latency p99.9, us"),
-  MAX("latency max, us"),
+  P99_TYPICAL("latency p99 of a typical second", Times.US),
+  P99_9("latency p99.9", Times.US),
+  MAX("latency max", Times.US),
   /// How late the generator itself was. Unless this is much less than the latencies, they are too
   /// high.
-  GENERATOR_DELAY("generator delay p99, us"),
+  GENERATOR_DELAY("generator delay p99", Times.US),
   /// Latencies divided by the round trip of the network between the ends of a chain.
   FIRST_BYTE("first byte p50, round trips", "%.1f"),
   FIRST_BYTE_MAX("first byte max, round trips", "%.1f"),
   /// From the connect until the last byte of the answer.
-  DOWNLOAD_SMALL("download 200 KiB, ms"),
-  DOWNLOAD_MEDIUM("download 2 MiB, ms"),
-  DOWNLOAD_LARGE("download 50 MiB, ms"),
-  UPLOAD_SMALL("upload 200 KiB, ms"),
-  UPLOAD_MEDIUM("upload 2 MiB, ms"),
-  UPLOAD_LARGE("upload 50 MiB, ms"),
-  REQUEST("small request, median, ms"),
-  REQUEST_MAX("small request, max, ms"),
+  DOWNLOAD_SMALL("download 200 KiB", Times.MS),
+  DOWNLOAD_MEDIUM("download 2 MiB", Times.MS),
+  DOWNLOAD_LARGE("download 50 MiB", Times.MS),
+  UPLOAD_SMALL("upload 200 KiB", Times.MS),
+  UPLOAD_MEDIUM("upload 2 MiB", Times.MS),
+  UPLOAD_LARGE("upload 50 MiB", Times.MS),
+  REQUEST("small request, median", Times.MS),
+  REQUEST_MAX("small request, max", Times.MS),
   LINKS("opened", "%.0f"),
   PROCESS_MEMORY_EACH("process each, bytes", "%.0f"),
   KERNEL_MEMORY_EACH("kernel each, bytes", "%.0f"),
@@ -93,27 +92,30 @@ public enum Figure {
 
   private final String label;
   private final String format;
+  private final @Nullable Times timeUnit;
 
   /// A time, which [Times] formats.
-  Figure(String label) {
-    this(label, "");
+  Figure(String label, Times timeUnit) {
+    this.label = label;
+    this.format = "";
+    this.timeUnit = timeUnit;
   }
 
   Figure(String label, String format) {
     this.label = label;
     this.format = format;
+    this.timeUnit = null;
   }
 
   /// Name and unit. A time has its unit in each value instead.
   public String label() {
-    return timeUnit().isPresent() ? label.substring(0, label.lastIndexOf(", ")) : label;
-  }
-
-  private Optional<Times> timeUnit() {
-    return Stream.of(Times.values()).filter(each -> each.toString().equals(unit())).findFirst();
+    return label;
   }
 
   String unit() {
+    if (timeUnit != null) {
+      return timeUnit.toString();
+    }
     return switch (this) {
       case GIB_PER_SECOND -> label;
       case PER_SECOND -> "1/s";
@@ -124,9 +126,9 @@ public enum Figure {
   }
 
   public String format(double value) {
-    return timeUnit()
-        .map(unit -> Times.format(unit.toUs(value)))
-        .orElseGet(() -> String.format(Locale.ROOT, format, value));
+    return timeUnit == null
+        ? String.format(Locale.ROOT, format, value)
+        : Times.format(timeUnit.toUs(value));
   }
 
   /// The value in another unit, such as `4.01 KiB`; empty if its own unit is easy to read.
