@@ -113,7 +113,7 @@ record HashFile(Path path) {
     }
   }
 
-  private String text() throws BadValueException {
+  String text() throws BadValueException {
     try (InputStream in = Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {

@@ -14,6 +14,7 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.settings.AllowedHashes;
 import org.beaconrelay.server.settings.TeamSettings;
+import org.jspecify.annotations.Nullable;
 
 /// The allowed info_hashes, from a [HashFile] that can change. A new info_hash applies at once. A
 /// removal applies only when it has lasted, because a file that a job is writing looks the same
@@ -45,6 +46,8 @@ final class HashList implements AllowedHashes {
   /// @param absentSinceNs the info_hashes of earlier versions that may stay, by [#validNs]
   private record Hashes(Set<InfoHash> listed, Map<InfoHash, Long> absentSinceNs) {}
 
+  private record Parsed(String text, HashFile.Content content) {}
+
   private final HashFile file;
   private final Duration delay;
   private volatile Hashes hashes;
@@ -56,6 +59,7 @@ final class HashList implements AllowedHashes {
   private volatile long validNs;
 
   private Set<InfoHash> reported;
+  private @Nullable Parsed unreported;
   private Map<String, Object> version;
   private boolean isValid = true;
   private int invalidVersions;
@@ -193,7 +197,7 @@ final class HashList implements AllowedHashes {
   private void readAgain(Terminal terminal) throws BadValueException {
     version = FileWatch.state(file.path());
     isValid = false;
-    HashFile.Content content = file.read();
+    HashFile.Content content = parse(file.text());
     warning = content.warning();
     fields.see(content, validNs);
     applyFields(terminal); // first, so that the first byte of a new info_hash counts for its team
@@ -210,6 +214,14 @@ final class HashList implements AllowedHashes {
     invalidVersions = 0;
   }
 
+  /// Each change is read at once, and again for the report. A long list is parsed only once.
+  private HashFile.Content parse(String text) throws BadValueException {
+    if (unreported == null || !unreported.text().equals(text)) {
+      unreported = new Parsed(text, HashFile.parse(text));
+    }
+    return unreported.content();
+  }
+
   /// Reports on the file when it has stopped changing, and on SIGHUP.
   FileWatch watch(Terminal terminal) {
     return new FileWatch(
@@ -218,6 +230,7 @@ final class HashList implements AllowedHashes {
 
   private synchronized void readAndReport(Terminal terminal) throws BadValueException {
     readAgain(terminal);
+    unreported = null;
     if (!warning.isEmpty() && !warning.equals(reportedWarning)) {
       terminal.warn("allow-hash-file %s %s".formatted(file.path(), warning));
     }
