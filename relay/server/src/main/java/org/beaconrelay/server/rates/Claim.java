@@ -3,8 +3,12 @@ package org.beaconrelay.server.rates;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The credit that one child has at a [Share]. What it does not use adds up to a *window* and no
-/// further. So a child that sends little always has credit, and a pause earns no long burst.
+/// The credit that one child has at a [Share]. Each round adds to it. Unused credit is kept only up
+/// to a *window*, the child's part of the parent's burst. So a child that sends little always has
+/// credit, and a pause earns no long burst.
+///
+/// A new child begins with a full window if nobody waits. Otherwise it gets at most a *gift*:
+/// credit for one message, so that this need not wait for a round.
 ///
 /// **Thread:** any.
 final class Claim {
@@ -18,8 +22,8 @@ final class Claim {
   /// At a low rate, a window has no room for the first messages of a few new children.
   private static final int SPARE_GIFT_BYTES = 4 * MESSAGE_BYTES;
 
-  /// A child that waits has not paused. If its shard is so busy that its turn comes late, it must
-  /// not lose credit, or teams with more pairs, and so with more turns, would get more.
+  /// A waiting child keeps so many windows of credit, because a busy shard can serve it late. With
+  /// only one, it would lose credit to teams that have more pairs, and so are served more often.
   private static final int WAITING_WINDOWS = 4;
 
   /// A child counts as waiting for so long after it last got nothing.
@@ -30,13 +34,16 @@ final class Claim {
   /// On the scale of [Rounds#levelBytes].
   private final AtomicLong usedBytes;
 
+  /// The last round that has counted this child as busy, so that none counts it twice.
   private final AtomicLong busyRound;
+
+  /// When it last had to wait. That decides how much credit it keeps.
   private volatile long waitedNs;
 
-  /// The first credit of a child that came while others waited. See [Rounds#countGift].
+  /// 0 if it got no gift. See [Rounds#countGift].
   private final int giftBytes;
 
-  /// Negative once the child has had to wait.
+  /// The unused part of the gift. -1 after the first wait, which ends the count of the gift.
   private final AtomicInteger giftLeftBytes;
 
   Claim(Share parent, long nowNs) {
@@ -110,7 +117,7 @@ final class Claim {
       use(0, nowNs); // its pause has earned only one window
     }
     waitedNs = nowNs;
-    // It now takes turns with the others. Its gift must not cost later messages theirs.
+    // Rounds now pay for this child. Its gift leaves their count, so that new children get one.
     int left = giftLeftBytes.get();
     if (left >= 0 && giftLeftBytes.compareAndSet(left, -1)) {
       parent.rounds.countGift(left - giftBytes);
