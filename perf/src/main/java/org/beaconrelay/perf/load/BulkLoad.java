@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.beaconrelay.perf.pairs.PairSockets;
 
@@ -20,20 +21,27 @@ final class BulkLoad extends Load {
 
   static final long BYTES_PER_MBIT = 125_000;
 
+  /// Further streams take turns. Hundreds of busy threads would starve the one that measures them.
+  private static final int MAX_WRITERS = 64;
+
   private final List<BulkStream> streams = new ArrayList<>();
   private final long bytesPerSecond;
 
   /// @param bytesPerSecond of each stream, 0 for as many as the relay takes
   BulkLoad(List<PairSockets> pairs, Directions directions, long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
+    Semaphore turns = new Semaphore(0, /* fair= */ true);
     boolean confirms = directions == Directions.CONFIRMED;
     for (PairSockets pair : pairs) {
-      streams.add(new BulkStream(pair.bridge(), pair.broker(), this, bytesPerSecond, confirms));
+      streams.add(
+          new BulkStream(pair.bridge(), pair.broker(), this, turns, bytesPerSecond, confirms));
       if (directions == Directions.BOTH) {
-        streams.add(new BulkStream(pair.broker(), pair.bridge(), this, bytesPerSecond, false));
+        streams.add(
+            new BulkStream(pair.broker(), pair.bridge(), this, turns, bytesPerSecond, false));
       }
     }
     streams.forEach(BulkStream::start);
+    turns.release(MAX_WRITERS); // only now: beside busy threads, each start takes long
   }
 
   @Override

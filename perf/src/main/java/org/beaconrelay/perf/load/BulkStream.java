@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// One direction of one pair: a thread that sends as much as it can, and a thread that receives.
@@ -24,6 +25,7 @@ final class BulkStream {
   private final SocketChannel source;
   private final SocketChannel sink;
   private final Load load;
+  private final Semaphore turns;
   private final long intervalNs;
   private final boolean confirms;
   private final Thread sender = Thread.ofPlatform().daemon().unstarted(this::send);
@@ -32,10 +34,17 @@ final class BulkStream {
   private final AtomicLong receivedBytes = new AtomicLong();
 
   /// @param load receives failures
+  /// @param turns a sender holds one while it writes
   /// @param bytesPerSecond 0 for as many as the relay takes
   /// @param confirms whether the receiver sends small confirmations back
   BulkStream(
-      SocketChannel source, SocketChannel sink, Load load, long bytesPerSecond, boolean confirms) {
+      SocketChannel source,
+      SocketChannel sink,
+      Load load,
+      Semaphore turns,
+      long bytesPerSecond,
+      boolean confirms) {
+    this.turns = turns;
     this.confirms = confirms;
     this.source = source;
     this.sink = sink;
@@ -75,13 +84,21 @@ final class BulkStream {
       while (!load.isStopping()) {
         Load.sleepUntil(dueNs);
         dueNs = load.skipBacklog(dueNs, intervalNs) + intervalNs;
-        chunk.clear();
-        while (chunk.hasRemaining()) {
-          sentBytes.lazySet(sentBytes.getPlain() + source.write(chunk));
-        }
+        sendInTurn(chunk.clear());
       }
     } catch (IOException e) {
       load.fail(e);
+    }
+  }
+
+  private void sendInTurn(ByteBuffer chunk) throws IOException {
+    turns.acquireUninterruptibly();
+    try {
+      while (chunk.hasRemaining()) {
+        sentBytes.lazySet(sentBytes.getPlain() + source.write(chunk));
+      }
+    } finally {
+      turns.release();
     }
   }
 
