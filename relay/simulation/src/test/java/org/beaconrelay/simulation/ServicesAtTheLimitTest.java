@@ -229,7 +229,57 @@ final class ServicesAtTheLimitTest extends PodsOfOneBridge {
     assertThat(connected(calls)).isEqualTo(LIMIT);
   }
 
+  @Test
+  void twoServicesDoNotTakeTheOnlyPlaceFromEachOther() {
+    bridge.setMaxConnections(1);
+    SimBroker pod = pod("a");
+    call(pod, "db", 1, LEAK_MS);
+    List<Exchange> waiter = call(pod, "vault", 1, LEAK_MS);
+    world.time.run(2 * Timeouts.DISPLACE_MS);
+
+    assertThat(connected(waiter)).isZero();
+    assertThat(bridge.resets).isEmpty();
+  }
+
+  @Test
+  void aboveALoweredLimitAServiceDisplacesNothing() {
+    SimBroker pod = pod("a");
+    call(pod, "db", 8, LEAK_MS);
+    bridge.setMaxConnections(4);
+    List<Exchange> waiter = call(pod, "vault", 1, LEAK_MS);
+    world.time.run(2 * Timeouts.DISPLACE_MS);
+
+    assertThat(connected(waiter)).isZero();
+    assertThat(bridge.resets).isEmpty();
+  }
+
   // ---- the limit of a service
+
+  @Test
+  void aServiceAtItsOwnLimitDisplacesNoOtherService() {
+    bridge.setMaxConnections(100, Map.of("vault", 1));
+    SimBroker pod = pod("a");
+    call(pod, "db", 10, LEAK_MS);
+    List<Exchange> calls = call(pod, "vault", 2, LEAK_MS);
+    world.time.run(2 * Timeouts.DISPLACE_MS);
+
+    assertThat(connected(calls)).isOne();
+    assertThat(bridge.resets).isEmpty();
+  }
+
+  @Test
+  void aServiceThatComesBackCountsItsOpenConnections() {
+    bridge.setMaxConnections(MANY, Map.of("db", 2));
+    SimBroker pod = pod("a");
+    call(pod, "db", 2, LEAK_MS);
+    offer("vault");
+    world.time.run(SOON_MS);
+    offer("db", "vault");
+    world.time.run(SOON_MS);
+
+    assertThat(bridge.plan.openConnections()).isEqualTo(2);
+    assertThat(connected(call(pod, "db", 1, LEAK_MS))).isZero();
+  }
 
   @Test
   void aFullServiceThatABrokerMayNotUseDoesNotTurnItAway() {
