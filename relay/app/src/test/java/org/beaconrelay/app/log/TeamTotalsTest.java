@@ -16,6 +16,7 @@ import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.server.teams.Bytes;
 import org.beaconrelay.server.teams.DeliveredBytes;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -351,6 +352,7 @@ final class TeamTotalsTest {
   }
 
   @Test
+  @Tag("long")
   void damagedTeamsAreRefusedOrAddUp(Random random) {
     List<String> pieces = List.of("a", " ", "=", ",", "-", "1", "9".repeat(19), "b=1,2 ", "c=5,0 ");
     int refused = 0;

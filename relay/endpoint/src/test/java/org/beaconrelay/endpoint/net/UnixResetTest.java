@@ -33,6 +33,7 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -209,6 +210,7 @@ final class UnixResetTest {
   }
 
   @Test
+  @Tag("long")
   void everyByteArrivesOnceAndAtOnceWhateverTheSizesAndPauses(Random random) throws IOException {
     for (int round = 0; round < Seeded.cases(300); round++) {
       // Without unix_diag, the end of a cut depends on how the last writes were read.
