@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.machines.CallerRefusal;
 import org.beaconrelay.machines.Timeouts;
-import org.beaconrelay.machines.bridge.LinkPool;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,29 +117,6 @@ final class FleetTest {
     assertWholeWithin(16_000, requestAtEach());
     assertWholeWithin(16_000, open);
     assertThat(relay.announces).isLessThanOrEqualTo(3_100);
-  }
-
-  /// A tunnel takes one link of each end. The third is the list that follows a new bridge.
-  @Test
-  void aKilledBridgeCostsThreeLinksForEachBrokerAndThenTheRelayTwo() {
-    int brokers = 200;
-    int poolLinks = LinkPool.CONCURRENT_DIALS + 16;
-    SimBridge killed = addBridge(3_500);
-    startBrokers(brokers);
-
-    relay.announces = 0;
-    killed.kill();
-    addBridge(3_500);
-    assertWithin(10_000, this::served, brokers);
-    world.time.run(9_000);
-    assertThat(relay.announces).isLessThanOrEqualTo(3 * brokers + poolLinks);
-
-    restartRelay();
-    world.handshakes = 0;
-    world.time.run(20_000);
-    assertThat(served()).isEqualTo(brokers);
-    assertThat(world.handshakes).isEqualTo(brokers);
-    assertThat(relay.announces).isLessThanOrEqualTo(2 * brokers + poolLinks);
   }
 
   @Test

@@ -674,17 +674,7 @@ final class SeveralBridgesTest {
   }
 
   @Test
-  void aBridgeThatSeemedReplacedIsFoundAgainForTheNextCallers() {
-    SimBroker broker = start(1);
-    meetNewBridgeFirst(5_000);
-    world.time.run(Timeouts.LIST_MS + 5_000);
-
-    assertThat(at(bridge(0), requests(broker, 10))).isPositive();
-    finishWhole();
-  }
-
-  @Test
-  void connectionsReturnToABridgeThatSeemedReplaced() {
+  void connectionsReturnToTheLostBridgeThoughANewOneAnswersFirst() {
     SimBroker broker = start(1);
     pool(broker, 3, 60_000);
     meetNewBridgeFirst(5_000);
@@ -693,23 +683,35 @@ final class SeveralBridgesTest {
   }
 
   @Test
-  void aNewBridgeWithOtherServicesReplacesNone() {
+  void aCallerAvoidsAnUnhealthyNewBridgeWhileTheLostOneReturns() {
     SimBroker broker = start(1);
-    world.settings.service = "another";
-    meetNewBridgeFirst(5_000);
-    world.time.run(14_000);
+    meetNewBridgeFirst(1_000);
+    setHealthy(bridge(1), false);
+    Exchange caller = request(broker);
 
-    assertThat(broker.plan.bridges()).hasSize(2);
+    finishWhole();
+    assertThat(caller.bridge).isSameAs(bridge(0));
   }
 
   @Test
-  void aNewBridgeReplacesNoneOfSeveral() {
-    SimBroker broker = start(2);
-    bridge(1).goOffline(5_000);
+  void aCallerLeavesAFullNewBridgeWhenTheLostOneReturns() {
+    SimBroker broker = start(1);
+    world.settings.maxConnections = 1;
     meetNewBridgeFirst(5_000);
-    world.time.run(14_000);
+    pool(broker, 1, 60_000);
+    Exchange caller = request(broker);
 
-    assertThat(broker.plan.bridges()).hasSize(3);
+    assertThat(world.time.runUntil(caller::isWhole, 8_000)).isTrue();
+  }
+
+  @Test
+  void aCallerThatANewBridgeRefusesWaitsForTheLostOne() {
+    SimBroker broker = start(1);
+    meetNewBridgeFirst(1_000);
+    bridge(1).setService(false);
+    request(broker);
+
+    finishWhole();
   }
 
   @Test

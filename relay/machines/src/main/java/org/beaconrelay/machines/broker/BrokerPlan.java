@@ -3,9 +3,8 @@ package org.beaconrelay.machines.broker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -20,7 +19,6 @@ import org.beaconrelay.machines.session.MemoryBudget;
 import org.beaconrelay.machines.session.PeerBudget;
 import org.beaconrelay.machines.tunnel.DeniedException;
 import org.beaconrelay.machines.tunnel.OpenRequest;
-import org.beaconrelay.machines.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
@@ -446,13 +444,12 @@ public final class BrokerPlan {
   }
 
   private void reconcileBridges(long nowMs) {
-    Map<Integer, ServiceOffer> connected = new LinkedHashMap<>();
+    Set<Integer> connected = new HashSet<>();
     bridges.stream()
         .filter(bridge -> bridge.tunnels() > 0)
-        .forEach(bridge -> connected.put(bridge.tag(), bridge.offer()));
+        .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    Set<Integer> gone =
-        lost.reconcile(rows.getFirst().sessions, bridges, connected.keySet(), nowMs);
+    Set<Integer> gone = lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs);
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.goneTags.equals(gone)) {
         row.goneTags = gone;

@@ -13,9 +13,7 @@ import java.util.stream.Collectors;
 import org.beaconrelay.machines.Alarm;
 import org.beaconrelay.machines.Events;
 import org.beaconrelay.machines.Timeouts;
-import org.beaconrelay.machines.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.BridgeTag;
-import org.jspecify.annotations.Nullable;
 
 /// The table of the bridge processes that a broker knows, from its tunnels or from a relay's list.
 /// The key is the *tag*, a random number that each bridge process announces.
@@ -33,10 +31,6 @@ public final class KnownBridges {
   private static final class Row {
     boolean isConnected;
     boolean stops;
-
-    /// What it has offered last; null if the broker has never had a tunnel to it.
-    @Nullable ServiceOffer offer;
-
     long forgetMs = Alarm.NEVER;
     long backoffUntilMs = Alarm.LONG_AGO;
   }
@@ -130,15 +124,14 @@ public final class KnownBridges {
   /// Forgets the bridges that are gone. While none is connected, it keeps them: the network has
   /// more likely failed than all bridges.
   ///
-  /// @param connected the bridges to which there is a tunnel, with their offers
+  /// @param connected the bridges to which there is a tunnel
   /// @return when to call this method again
-  long reconcile(Map<Integer, ServiceOffer> connected, long nowMs) {
-    forgetPredecessor(connected, nowMs);
-    connected.forEach((tag, offer) -> row(tag).offer = offer);
+  long reconcile(Set<Integer> connected, long nowMs) {
+    connected.stream().sorted().forEach(this::row);
     long nextMs = Alarm.NEVER;
     for (Map.Entry<Integer, Row> entry : List.copyOf(rows.entrySet())) {
       Row row = entry.getValue();
-      row.isConnected = connected.containsKey(entry.getKey());
+      row.isConnected = connected.contains(entry.getKey());
       if (row.isConnected) {
         row.forgetMs = Alarm.NEVER;
       } else if (row.forgetMs == Alarm.NEVER
@@ -154,17 +147,5 @@ public final class KnownBridges {
       }
     }
     return nextMs;
-  }
-
-  /// A new bridge with the services of the only known one, which is lost, counts as its successor.
-  /// Otherwise each broker would dial a dead bridge. If the old one still runs, a list names it.
-  /// Its open connections dial it in any case.
-  private void forgetPredecessor(Map<Integer, ServiceOffer> connected, long nowMs) {
-    if (rows.size() == 1 && Collections.disjoint(rows.keySet(), connected.keySet())) {
-      Row lost = rows.values().iterator().next();
-      if (!lost.stops && connected.containsValue(lost.offer)) {
-        lost.forgetMs = nowMs;
-      }
-    }
   }
 }
