@@ -104,14 +104,14 @@ final class ReleaseIT {
         """;
     assertThat(run("sh", "-c", start, "relay"))
         .containsPattern("SharedArchiveFile += .*/relay.jsa")
-        .containsPattern("C1ProfileBranches += false")
+        .containsPattern("Tier4InvocationThreshold += 200000 ")
         .contains("beacon relay");
     assertThat(run("sh", "-c", start, "bridge"))
-        .containsPattern("TieredStopAtLevel += 1")
+        .containsPattern("Tier4InvocationThreshold += 8000 ")
         .contains("beacon bridge");
     assertThat(run("sh", "-c", start, "broker"))
         .containsPattern("SharedArchiveFile += .*/beacon.jsa")
-        .containsPattern("C1ProfileBranches += true")
+        .containsPattern("Tier4InvocationThreshold += 8000 ")
         .contains("beacon broker");
   }
 

@@ -158,7 +158,7 @@ public abstract class LoopSocket implements Socket {
     loop.execute(new OwnTask(this, task));
   }
 
-  /// No lambda: without the optimizing compiler, each one that captures costs a call into the JVM.
+  /// No lambda: until the optimizing compiler has run, each capture costs a call into the JVM.
   private record OwnTask(LoopSocket socket, Runnable task) implements Runnable {
     @Override
     public void run() {

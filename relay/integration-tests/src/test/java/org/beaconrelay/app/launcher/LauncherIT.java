@@ -54,20 +54,18 @@ final class LauncherIT {
 
   @ParameterizedTest
   @CsvSource({
-    "relay, relay.jsa, false, 4",
-    "prove, relay.jsa, false, 4",
-    "bridge, beacon.jsa, true, 1",
-    "broker, beacon.jsa, true, 1"
+    "relay, relay.jsa, 200000",
+    "prove, relay.jsa, 200000",
+    "bridge, beacon.jsa, 8000",
+    "broker, beacon.jsa, 8000"
   })
-  void givesEachRoleItsOptions(String command, String archive, boolean profiles, int highestTier)
-      throws Exception {
+  void givesEachRoleItsOptions(String command, String archive, int callsUntilC2) throws Exception {
     assertThat(
             run(
                 "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
                     .formatted(command)))
         .containsPattern("SharedArchiveFile += .*/" + archive)
-        .containsPattern("C1ProfileBranches += " + profiles)
-        .containsPattern("TieredStopAtLevel += " + highestTier);
+        .containsPattern("Tier4InvocationThreshold += " + callsUntilC2 + " ");
   }
 
   /// docker compose writes them for variables that are not set.
