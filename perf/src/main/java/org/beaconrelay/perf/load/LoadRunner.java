@@ -112,7 +112,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
               MeasuredProcess.secondsBetween(compilersBefore, compilers) / seconds);
         }
         if (rates.getFirst() > 0) {
-          putCpu(figures, busy.relay() / rates.getFirst());
+          putCpu(figures, busy, rates.getFirst());
         }
       }
       if (saturates) {
@@ -266,10 +266,13 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     figures.put(Figure.DESCRIPTORS, (double) relay.descriptors());
   }
 
-  /// @param eachS CPU time for each byte or operation
-  private void putCpu(Map<Figure, Double> figures, double eachS) {
+  /// @param perSecond bytes or operations
+  private void putCpu(Map<Figure, Double> figures, BusyCores busy, double perSecond) {
+    double eachS = busy.relay() / perSecond;
     if (scenario.load() == Scenario.Kind.BULK) {
       figures.put(Figure.CPU_PER_GIB, eachS * BYTES_PER_GIB);
+      double hostCores = busy.relay() + busy.generator() + busy.others();
+      figures.put(Figure.HOST_CPU_PER_GIB, hostCores / perSecond * BYTES_PER_GIB);
     } else if (scenario.load() != Scenario.Kind.MIXED) {
       figures.put(Figure.CPU_EACH, eachS * 1e6);
     }

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 public enum Figure {
   GIB_PER_SECOND("GiB/s", "%.2f"),
   CPU_PER_GIB("CPU, s/GiB", "%.3f"),
+  /// Of relay, generator and other programs together. A relay can save time at its peers' cost.
+  HOST_CPU_PER_GIB("CPU of the host, s/GiB", "%.3f"),
   PER_SECOND("completed per second", "%.0f"),
   /// Links that the relay has rejected because of a limit.
   REJECTED("rejected", "%.0f"),
@@ -162,7 +164,7 @@ public enum Figure {
   /// Whether it makes sense to divide one relay's figure by another's.
   public boolean isComparable() {
     return switch (this) {
-      case GIB_PER_SECOND, CPU_PER_GIB, PER_SECOND, CPU_EACH, P50, P99 -> true;
+      case GIB_PER_SECOND, CPU_PER_GIB, HOST_CPU_PER_GIB, PER_SECOND, CPU_EACH, P50, P99 -> true;
       case FIRST_BYTE, FIRST_BYTE_MAX, BRIDGE_MEMORY, BROKER_MEMORY -> true;
       default -> isTransferTime();
     };

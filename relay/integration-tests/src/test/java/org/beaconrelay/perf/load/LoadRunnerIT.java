@@ -104,6 +104,7 @@ final class LoadRunnerIT {
     Map<Figure, Double> figures = run("bulk", "pairs=4", "directions=" + directions);
     assertThat(figures.get(Figure.GIB_PER_SECOND)).isPositive();
     assertThat(figures.get(Figure.CPU_PER_GIB)).isPositive();
+    assertThat(figures.get(Figure.HOST_CPU_PER_GIB)).isGreaterThan(figures.get(Figure.CPU_PER_GIB));
   }
 
   @ParameterizedTest
