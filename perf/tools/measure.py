@@ -107,6 +107,7 @@ COMMANDS = {
         "perf/standstill --upload",
         "perf/standstill --upload --pause-after-kib 300",
     ],
+    "teams": ["perf/teams", "perf/teams --replicas", "perf/teams --listed 10000 --busy 1000 --mib-per-s 50"],
     "crowd": ["perf/crowd"],
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
