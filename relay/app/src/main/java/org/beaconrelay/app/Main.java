@@ -23,7 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /// `beacon COMMAND …`: runs a command.
 public final class Main {
   private static final String HELP = "help";
-  private static final Set<String> SERVICES = Set.of(RelayCommand.NAME, "bridge", "broker");
+  private static final Set<String> ENDPOINTS = Set.of("bridge", "broker");
 
   private Main() {}
 
@@ -35,11 +35,15 @@ public final class Main {
     if (command.equals(RelayCommand.NAME)) {
       Relay.prepare(); // in the background, while the command line is parsed
     }
-    if (SERVICES.contains(command)) {
+    if (command.equals(RelayCommand.NAME) || ENDPOINTS.contains(command)) {
       Hangup.receive();
     }
     Terminal terminal = Terminal.ofProcess();
-    NativeCurves.install(terminal::warn);
+    if (ENDPOINTS.contains(command)) {
+      NativeCurves.installAndPreload(terminal::warn);
+    } else {
+      NativeCurves.install(terminal::warn);
+    }
     int exitCode = ExitCode.FAILURE;
     try {
       exitCode = run(terminal, arguments);

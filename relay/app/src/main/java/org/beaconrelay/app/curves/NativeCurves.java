@@ -6,6 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.security.Security;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A security provider that lets AWS-LC sign and verify with ECDSA, and create keys. All else stays
 /// with the JDK, also the parsing and validation of certificates (docs/decisions/0045).
 ///
-/// It loads the library at the first use. If that fails, the JDK's provider takes over.
+/// If the library cannot be loaded, the JDK's provider takes over.
 ///
 /// **Thread:** any.
 public final class NativeCurves extends Provider {
@@ -47,11 +48,20 @@ public final class NativeCurves extends Provider {
         });
   }
 
-  /// Puts it in front of the providers of this process.
+  /// Puts it in front of the providers of this process. It loads the library at its first use.
   ///
   /// @param warnings is told once if the library cannot be loaded
   public static void install(Consumer<String> warnings) {
     Security.insertProviderAt(new NativeCurves(NativeCurves::load, warnings), 1);
+  }
+
+  /// Like [#install], but loads the library now, on another thread. The first use waits for that
+  /// thread, and reports its failure.
+  public static void installAndPreload(Consumer<String> warnings) {
+    CompletableFuture<Provider> loaded = new CompletableFuture<>();
+    Security.insertProviderAt(new NativeCurves(loaded::join, warnings), 1);
+    loaded.completeAsync(
+        NativeCurves::load, Thread.ofPlatform().daemon().name("beacon-prepare")::start);
   }
 
   static Provider load() {

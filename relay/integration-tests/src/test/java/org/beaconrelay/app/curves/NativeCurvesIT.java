@@ -13,6 +13,7 @@ import org.beaconrelay.app.fixtures.CountingService;
 import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Programs;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,5 +80,25 @@ final class NativeCurvesIT {
         .containsOnlyOnce("AWS-LC cannot be loaded")
         .contains("java.library.path");
     assertThat(Files.readString(folder.resolve("classes")).contains(JAVA_CURVES)).isTrue();
+  }
+
+  /// A bridge loads the library on another thread.
+  @Test
+  void soDoesABridgeWhoseLibraryIsDamaged() throws Exception {
+    Files.writeString(folder.resolve("libamazonCorrettoCryptoProvider.so"), "no library");
+    Path others = ProjectFiles.root().resolve("relay/app/target/native");
+    try (BeaconProcess bridge =
+        BeaconProcess.start(
+            List.of("env", "_JAVA_OPTIONS=-Djava.library.path=" + folder + ":" + others),
+            folder,
+            List.of(
+                "bridge",
+                "--relay=127.0.0.1:1",
+                "--service=127.0.0.1:1",
+                "--identity=" + folder.resolve("bridge")))) {
+      bridge.awaitErr("AWS-LC cannot be loaded");
+      bridge.awaitErr("relay 127.0.0.1:1");
+      assertThat(bridge.err()).containsOnlyOnce("AWS-LC").doesNotContain("Exception");
+    }
   }
 }
