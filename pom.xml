@@ -4,7 +4,7 @@
 
   <groupId>org.beaconrelay</groupId>
   <artifactId>beacon-parent</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
 
   <name>Beacon Relay</name>
@@ -23,7 +23,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <project.build.outputTimestamp>2027-01-06T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
     <japicmp.version>0.27.0</japicmp.version>

@@ -3,7 +3,7 @@
 name: beacon
 
 x-beacon: &beacon
-  image: localhost/beacon:0.7.0
+  image: localhost/beacon:0.8.0
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]

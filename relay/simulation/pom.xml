@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.beaconrelay</groupId>
     <artifactId>beacon-relay</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
 
   <!-- These tests compute for long. In a module of their own, they run while Maven builds the others. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.beaconrelay</groupId>
     <artifactId>beacon-relay</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>beacon-watch</artifactId>
