@@ -1,23 +1,25 @@
 #!/usr/bin/env python3
-"""Compares chains from caller to service that have just started. Needs haproxy and nginx-light: for current
-ones, see `perf/install-peers --help`.
+"""Compares chains from caller to service, just after their start and when they have run for a while. Needs haproxy and
+nginx-light: for current ones, see `perf/install-peers --help`.
 
 Beacon has its default options and limits, apart from the admin port and the drain timeout. HAProxy has buffers of 256
 KiB at the ends, and splices in the middle. All processes share all cores. CPU time covers all threads, including Java's
 compilers.
 
 Each round starts all chains afresh, and runs these loads in order. The chains take short turns, so that a change in the
-host's speed affects them all. A round takes over a minute for each chain.
+host's speed affects them all. A round takes about two minutes for each chain.
 
-  load             one turn                        turns: uncounted  counted
-  paced requests   500 bytes from nginx on an open            1,000    2,000
-                   connection, then 3 ms of pause
-  first 2 GiB      a download of 256 MiB                          0        8
-  later GiB        the same                                      24        8
-  busy requests    2,000 requests on 16 open                     50       15
-                   connections, without pauses
-  new connections  a paced request on a new connection            0      500
-  uploads          an upload of 256 MiB                           0        8
+  load               one turn                      turns: uncounted  counted
+  paced requests     500 bytes from nginx on an open          1,000    2,000
+                     connection, then 3 ms of pause
+  first 2 GiB        a download of 256 MiB                        0        8
+  later GiB          the same                                    24        8
+  busy requests      2,000 requests on 16 open                   50       15
+                     connections, without pauses
+  new connections    a paced request on a new connection          0      500
+  later connections  the same                                 3,000    1,000
+  later requests     a paced request                          1,000    2,000
+  uploads            an upload of 256 MiB                         8        8
 
 The report also has the broker's anonymous memory after 300 requests. Totals and ratios are the median and range of all
 rounds; relay, bridge and broker are medians. Each ratio compares figures of the same round. More chains mean longer
@@ -111,9 +113,9 @@ class Round:
             name: [sum(map(anonymous_mib, pids["broker"]))] for name, pids in self.pids.items()
         }
 
-    def measure_paced_requests(self, turns: int, uncounted: int) -> None:
-        self.measure_cpu("paced requests", "µs", Loads.paced_request, turns, uncounted)
-        figure = self.figures["paced requests: median wait, µs"] = {}
+    def measure_paced_requests(self, title: str, turns: int, uncounted: int) -> None:
+        self.measure_cpu(title, "µs", Loads.paced_request, turns, uncounted)
+        figure = self.figures[f"{title}: median wait, µs"] = {}
         for name, loads in self.loads.items():
             figure[name] = [statistics.median(loads.waits_ns[-self.scaled(turns) :]) / UNITS_NS["µs"]]
 
@@ -138,12 +140,14 @@ def run_round(names: list[str], scale: float) -> Figures:
                 chains[name] = running.enter_context(running_chain(site, port, script, *launchers(name), **VARIABLES))
             this = Round(chains, scale, transfer_mib)
             this.measure_memory(turns=300)
-            this.measure_paced_requests(turns=2000, uncounted=700)
+            this.measure_paced_requests("paced requests", turns=2000, uncounted=700)
             this.measure_downloads(turns=8, between=24)
             this.measure_cpu("busy requests", "µs", Loads.busy_requests, turns=15, uncounted=50)
             this.measure_cpu("new connections", "µs", Loads.new_connection, turns=500)
+            this.measure_cpu("later connections", "µs", Loads.new_connection, turns=1000, uncounted=3000)
+            this.measure_paced_requests("later requests", turns=2000, uncounted=1000)
         with upload_service(port):
-            this.measure_cpu("uploads", "ms/GiB", Loads.upload_gib, turns=8)
+            this.measure_cpu("uploads", "ms/GiB", Loads.upload_gib, turns=8, uncounted=8)
     return this.figures
 
 

@@ -105,7 +105,7 @@ final class PythonToolsIT {
             .filter(line -> line.startsWith("|"))
             .map(row -> List.of(row.substring(2).split(" *\\| ?", -1)))
             .toList();
-    assertThat(rows).hasSize(16);
+    assertThat(rows).hasSize(22);
     for (int row = 0; row < rows.size(); row += 2) {
       List<String> beacon = rows.get(row);
       double total = median(beacon.get(2));
