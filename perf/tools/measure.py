@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
-"""Measures the figures that the manual publishes, except those of perf/million. Nothing else should run on the machine.
+"""Measures the figures that the manual publishes. Nothing else should run on the machine.
 
 Replaces the files in perf/results, each with its commit, machine and commands, and the pictures. A result is published
 even if its tool calls it a failure. The exit code is 1 if a tool fails. `plan` also adds or replaces this host's
 calibration among those that `beacon plan` takes its costs from.
 
 All of it takes over two hours. It needs root, iproute2, Chromium, and the programs that `perf/compare --help` and
-`perf/storm --help` name. Take their current versions: see `perf/install-peers --help`.
+`perf/storm --help` name. Take their current versions: see `perf/install-peers --help`. `million` runs only if you name
+it: it takes as long again, but measures no times, so other work may run beside it.
 
 Examples:
   sudo env PATH=~/peers/bin:$PATH perf/measure
@@ -112,6 +113,7 @@ COMMANDS = {
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
     "jmh": ["bench/run 'Pairing|Keepalive|Accounting|Frame|WakeUp|SpliceBenchmark'"],
+    "million": ["perf/million --transport epoll", "perf/million --transport io_uring"],
 }
 
 
@@ -161,7 +163,8 @@ def main() -> int:
         parser.error(f"{unknown[0]}: write one of {', '.join(COMMANDS)}")
     launcher = os.path.abspath(arguments.beacon)
     os.chdir(PERF.parent)
-    failed = [name for name in arguments.names or COMMANDS if not measure(name, launcher)]
+    names = arguments.names or [name for name in COMMANDS if name != "million"]
+    failed = [name for name in names if not measure(name, launcher)]
     if failed:
         print(f"measure: failed: {', '.join(failed)}", file=sys.stderr)
     return 1 if failed else 0
