@@ -98,6 +98,17 @@ final class LauncherIT {
         .containsPattern("\nbuild-sha256 +[0-9a-f]{64}\n");
   }
 
+  /// With one compiler thread, Java would not start. Without C1, most code would stay interpreted.
+  @Test
+  void aBrokerHasBothCompilersWhateverTheEnvironmentSays() throws Exception {
+    assertThat(
+            run(
+                "JAVA_TOOL_OPTIONS='-XX:+PrintFlagsFinal -XX:CICompilerCount=1 -XX:-TieredCompilation'"
+                    + " \"$folder/beacon\" broker --version 2>/dev/null"))
+        .containsPattern("bool TieredCompilation += true")
+        .containsPattern("\nbuild-sha256 +[0-9a-f]{64}\n");
+  }
+
   @Test
   void saysThatTheJvmNeedsMoreFiles() throws Exception {
     assertThat(run("ulimit -n 40; \"$folder/beacon\" version 2>&1 || echo \"exit code $?\""))
