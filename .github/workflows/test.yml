@@ -18,7 +18,7 @@ jobs:
       matrix:
         runner: ${{ fromJSON(inputs.part && '["ubuntu-24.04"]' || '["ubuntu-24.04", "ubuntu-24.04-arm"]') }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: ${{ inputs.part && 90 || 60 }}
+    timeout-minutes: ${{ inputs.part && 150 || 60 }}
     permissions:
       contents: read
     container:

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ final class EndpointChartIT {
   /// shows names to the relay, or has a wrong purpose.
   @ParameterizedTest
   @MethodSource("examples")
+  @Tag("system")
   void rendersWhatKubernetesAndTheEndpointAccept(String example)
       throws IOException, InterruptedException {
     ChartRules.check(Chart.ENDPOINT, example, folder);

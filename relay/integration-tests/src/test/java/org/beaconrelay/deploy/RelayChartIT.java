@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ final class RelayChartIT {
 
   @ParameterizedTest
   @MethodSource("examples")
+  @Tag("system")
   void rendersWhatKubernetesAndTheRelayAccept(String example)
       throws IOException, InterruptedException {
     ChartRules.check(Chart.RELAY, example, folder);

@@ -69,6 +69,7 @@ final class ReleaseIT {
   }
 
   @Test
+  @Tag("system")
   void archiveAndDebianPackageHaveTheHashThatAReviewerComputes() throws Exception {
     run("tar", "-xf", release.archive().toString());
     run("dpkg-deb", "--extract", release.debianPackage().toString(), "root");
@@ -196,6 +197,7 @@ final class ReleaseIT {
   }
 
   @Test
+  @Tag("system")
   void debianPackageMeasuresARelayAndPlans() throws Exception {
     run("dpkg-deb", "--extract", release.debianPackage().toString(), "root");
     String beacon = folder.resolve("root/usr/bin/beacon").toString();

@@ -283,12 +283,14 @@ final class PythonToolsIT {
 
   @Test
   @Needs("openssl")
+  @Tag("system")
   void measuresABurst() throws Exception {
     assertThat(rows(BURST)).singleElement().asString().matches(".*\\| 0 \\(0-0\\) +\\|");
   }
 
   @Test
   @Needs("openssl")
+  @Tag("system")
   void aBurstFailsIfCallersAreReset() throws Exception {
     assertThat(failure(RESETTING, BURST)).contains("callers got no answer through chain-beacon");
   }

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Fuzzes the frames of tunnels with coverage guidance. See docs/decisions/0020.
 @Timeout(value = 1, unit = TimeUnit.DAYS) // a run bounds itself
-@Tag("slow")
-@Tag("long")
+@Tag("system")
 final class FramesFuzzIT {
   private static final int SECONDS = Integer.getInteger("beacon.fuzz.seconds", 10);
 

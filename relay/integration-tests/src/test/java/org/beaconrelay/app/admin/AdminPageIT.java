@@ -21,6 +21,7 @@ import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The status page in a browser.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Needs("chromium")
+@Tag("system")
 final class AdminPageIT {
   private static final String POLLED_TWICE = "document.documentElement?.dataset.polls >= 2";
 

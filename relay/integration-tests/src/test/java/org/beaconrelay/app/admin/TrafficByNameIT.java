@@ -44,8 +44,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The traffic that real bridges and brokers show, beside what callers and services have counted.
-@Tag("slow")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("system")
 final class TrafficByNameIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> BROKERS = List.of("shop", "batch");

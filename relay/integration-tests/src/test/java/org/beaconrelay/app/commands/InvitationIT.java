@@ -256,6 +256,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void aLockedOutBrokerDoesNotBlameTheClocksWhenItsCertificateEnds() throws Exception {
     bridgeCommand.startReady("--certificate-lifetime=10s");
     String invitation = invite("cluster");
@@ -282,6 +283,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void anExtendedInvitationKeepsOpenConnectionsBeyondItsFirstEnd() throws Exception {
     URI bridgeAdmin = adminOf(bridgeCommand.startReady("--admin=127.0.0.1:0"));
     int validS = 25;
@@ -360,6 +362,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void anInvitationThatIsIssuedAgainRevokesNothing() throws Exception {
     bridgeCommand.startReady();
     BeaconProcess first = processes.startBroker(invite("pods", "--reusable"));
@@ -369,6 +372,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void aBrokerCanGoBackToItsEarlierInvitation() throws Exception {
     bridgeCommand.startReady();
     String first = invite("first");
@@ -381,6 +385,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void renewsCertificatesWithoutAFailedRequest() throws Exception {
     bridgeCommand.startReady("--certificate-lifetime=20s");
     BeaconProcess broker = processes.startBroker(invite("cluster"), identity("broker"));
@@ -390,6 +395,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void tellsBrokersWhereTheRelayIsNow() throws Exception {
     BeaconProcess bridge = bridgeCommand.startReady("--certificate-lifetime=10s");
     BeaconProcess broker = processes.startBroker(invite("cluster"), identity("broker"));
@@ -410,6 +416,7 @@ final class InvitationIT {
   }
 
   @Test
+  @Tag("system")
   void continuesWhereverItIsKilled() throws Exception {
     bridgeCommand.startReady("--certificate-lifetime=10s");
     String invitation = invite("cluster");

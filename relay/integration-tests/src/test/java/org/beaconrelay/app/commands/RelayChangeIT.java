@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Brokers follow the relay options of their bridge, and wrong ones do not cut them off.
 @Timeout(180)
-@Tag("slow")
+@Tag("system")
 final class RelayChangeIT {
   private static final String WRONG_PIN = "12".repeat(32);
 

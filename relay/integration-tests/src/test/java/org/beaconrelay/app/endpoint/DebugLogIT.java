@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `--log-level debug` tells the operator of a bridge or broker.
-@Tag("slow")
+@Tag("system")
 final class DebugLogIT {
   private static final String DEBUG = "--log-level=debug";
 

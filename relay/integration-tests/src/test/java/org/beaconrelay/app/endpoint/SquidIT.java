@@ -15,6 +15,7 @@ import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Squid is the only way to the relay. It requires a login, and only it resolves the relay's name.
 @Timeout(120)
 @Needs({"squid", "openssl"})
+@Tag("system")
 final class SquidIT {
   private static final String RELAY = "relay.corp.invalid";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Docker Compose gives services names such as `stack_vault`, which the JDK refuses in many places.
-@Tag("slow")
+@Tag("system")
 final class UnderscoreIT {
   @TempDir private Path folder;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The class-data archives that the launcher makes for the packaged program.
-@Tag("slow")
+@Tag("system")
 final class ClassDataArchiveIT {
   private static final Path CONFIG = Path.of("../../native-config").toAbsolutePath().normalize();
   private static final Path JAR = ProjectFiles.root().resolve("relay/app/target/beacon.jar");

@@ -103,8 +103,8 @@ final class LauncherIT {
   void aBrokerHasBothCompilersWhateverTheEnvironmentSays() throws Exception {
     assertThat(
             run(
-                "JAVA_TOOL_OPTIONS='-XX:+PrintFlagsFinal -XX:CICompilerCount=1 -XX:-TieredCompilation'"
-                    + " \"$folder/beacon\" broker --version 2>/dev/null"))
+                "JAVA_TOOL_OPTIONS='-XX:+PrintFlagsFinal -XX:CICompilerCount=1"
+                    + " -XX:-TieredCompilation' \"$folder/beacon\" broker --version 2>/dev/null"))
         .containsPattern("bool TieredCompilation += true")
         .containsPattern("\nbuild-sha256 +[0-9a-f]{64}\n");
   }

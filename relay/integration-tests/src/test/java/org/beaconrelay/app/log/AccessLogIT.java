@@ -172,6 +172,7 @@ final class AccessLogIT {
   }
 
   @Test
+  @Tag("system")
   void addsUpTheLinesOfABrokerThatIsOverItsLimit() throws Exception {
     relayCommand.startReady();
     String admin = "127.0.0.1:" + StablePorts.next();
@@ -201,6 +202,7 @@ final class AccessLogIT {
   /// As in the systemd unit, the bridge has umask 077 and no CAP_CHOWN.
   @Test
   @Needs(value = "setpriv", root = true)
+  @Tag("system")
   void aGroupReadsOnAfterRotationsIfTheBridgeIsAMember() throws Exception {
     relayCommand.startReady();
     Path log = Files.createFile(folder.resolve("access.log"));

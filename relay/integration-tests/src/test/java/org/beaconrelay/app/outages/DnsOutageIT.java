@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A bridge with one core knows its peers by name. A file replaces DNS, and a pipe replaces name
 /// servers that answer late or never.
-@Tag("slow")
 @Timeout(240)
+@Tag("system")
 final class DnsOutageIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

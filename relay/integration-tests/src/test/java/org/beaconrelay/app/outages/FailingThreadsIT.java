@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// No failure leaves a process half alive: its threads and timers go on, or it ends.
-@Tag("slow")
 @Timeout(240)
+@Tag("system")
 final class FailingThreadsIT {
   private static final List<String> OF_ALL =
       List.of(

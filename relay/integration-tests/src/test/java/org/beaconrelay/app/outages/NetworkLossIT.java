@@ -10,6 +10,7 @@ import org.beaconrelay.app.fixtures.Deployment;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.RotatedLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(
     value = {"ip", "sysctl", "python3", "curl"},
     root = true)
+@Tag("system")
 final class NetworkLossIT {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
   private static final int CUT_SECONDS = 20;

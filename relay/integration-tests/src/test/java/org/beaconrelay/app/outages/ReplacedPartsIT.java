@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Parts that operators replace one after another, while callers continue.
 @Timeout(120)
-@Tag("slow")
+@Tag("system")
 final class ReplacedPartsIT {
   @TempDir private Path folder;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Replaces two relays, the bridge and the broker, one after the other, while 100 requests a second
 /// are on their way. Each is a connection of its own, and some take seconds. None may fail.
 @ExtendWith(Stalls.class)
-@Tag("slow")
+@Tag("system")
 final class RollingRestartIT {
   private static final String DRAIN_TIMEOUT = "12s";
 

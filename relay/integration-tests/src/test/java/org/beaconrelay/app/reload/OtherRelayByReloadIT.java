@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A reload changes the relays and pins of a bridge and of its brokers.
 @ExtendWith(Stalls.class)
-@Tag("slow")
+@Tag("system")
 final class OtherRelayByReloadIT {
   private static final String WRONG_PIN = "relay-pin=" + "0".repeat(64) + "\n";
 

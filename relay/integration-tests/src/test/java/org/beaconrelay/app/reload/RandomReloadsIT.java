@@ -39,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Random reloads of two relays, a bridge and a broker, under callers that compare every byte. Each
 /// fifth file has a mistake. `-Dbeacon.reloads=1000` makes more of them.
 @ExtendWith(Seeded.class)
-@Tag("slow")
-@Tag("long")
+@Tag("system")
 final class RandomReloadsIT {
   private static final int RELOADS = Integer.getInteger("beacon.reloads", 40);
   private static final int RELOADS_PER_MISTAKE = 5;

@@ -22,6 +22,7 @@ import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real Vault Proxy or Vault Agent with a cache, between Beacon and a real Vault.
 @Needs("vault")
+@Tag("system")
 final class CachingProxyIT {
   @TempDir private Path folder;
   private final String address = "127.0.0.1:" + StablePorts.next();

@@ -307,6 +307,7 @@ final class IdentityStoreIT {
 
   /// A relay pairs the newest link, which is that of the bridge that has started last.
   @Test
+  @Tag("system")
   void aBrokerEnrolsAtAnotherBridgeIfOneIsCutOffFromTheStore() throws Exception {
     succeed("store", "create");
     bridgeCommand.startReady();
@@ -323,6 +324,7 @@ final class IdentityStoreIT {
   }
 
   @Test
+  @Tag("system")
   void aRevocationPassesAnExhaustedRateLimitAndOutlivesARollback() throws Exception {
     succeed("store", "create");
     BeaconProcess bridge = bridgeCommand.startReady();
@@ -366,6 +368,7 @@ final class IdentityStoreIT {
   }
 
   @Test
+  @Tag("system")
   void theCheckSaysWhetherTheNextStartCanUpgradeFormat1() throws Exception {
     createInFormat1();
     String least = MarkdownPage.of("docs/identity-store.md").code("hcl").getFirst();
@@ -401,6 +404,7 @@ final class IdentityStoreIT {
   }
 
   @Test
+  @Tag("system")
   void afterAnUpgradeARevocationNamesABridgeThatHasNotConfirmed() throws Exception {
     createInFormat1();
     String rights = MarkdownPage.of("docs/identity-store.md").code("hcl").getFirst();
@@ -475,6 +479,7 @@ final class IdentityStoreIT {
   }
 
   @Test
+  @Tag("system")
   void aDirectoryMovesThereAndNoOtherMountGetsItsKey() throws Exception {
     String directory = folder.resolve("bridge").toString();
     Processes.Command fromDirectory =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A snapshot of the store is restored that is older than a bridge, as in docs/procedures.md.
-@Tag("slow")
+@Tag("system")
 final class RestoreIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String REGISTER = "/v1/beacon/data/identity/bridges";

@@ -23,12 +23,14 @@ import org.beaconrelay.testing.StandInStore;
 import org.beaconrelay.testing.StandInStore.Role;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands and a bridge that know only a standby of a [StandInStore].
 @Timeout(180)
+@Tag("system")
 final class StandbyIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String ACTIVE = "127.0.0.2";

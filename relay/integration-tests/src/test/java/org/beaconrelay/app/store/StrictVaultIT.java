@@ -18,11 +18,13 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real Vault whose listener requires client certificates.
 @Needs({"vault", "openssl"})
+@Tag("system")
 final class StrictVaultIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String NEW =

@@ -95,6 +95,7 @@ final class ReloadIT {
   }
 
   @Test
+  @Tag("system")
   void renewsAllCertificatesWithoutLosingARequest() throws Exception {
     try (SteadyRequests requests = SteadyRequests.open();
         RelayJar relay = startRelay();
@@ -160,6 +161,7 @@ final class ReloadIT {
   }
 
   @Test
+  @Tag("system")
   void aBrokerMovesToTheOtherCaOfItsBridgeWithoutLosingARequest() throws Exception {
     EndpointFiles next = EndpointFiles.make(Files.createDirectory(folder.resolve("next")));
     EndpointFiles own = new EndpointFiles(Files.createDirectory(folder.resolve("own")));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reloads of a bridge before, during and after a take-over.
-@Tag("slow")
+@Tag("system")
 final class ReloadAfterRestartIT extends TakeOverFixture {
   private static final String STOPPING = "stopping the earlier process";
 

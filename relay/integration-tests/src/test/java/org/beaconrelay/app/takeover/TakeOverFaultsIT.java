@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Until the next process has taken over, nothing that it does or suffers harms the first one.
 ///
 /// A broker without a relay is no worse than another one, so most tests need only two processes.
-@Tag("slow")
+@Tag("system")
 final class TakeOverFaultsIT extends TakeOverFixture {
   private static final String REPLACED = "another process takes";
   private static final String SERVE =

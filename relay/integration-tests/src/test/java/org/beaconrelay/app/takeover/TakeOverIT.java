@@ -88,6 +88,7 @@ final class TakeOverIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void theFirstProcessServesWhileTheNextOneCannot() throws Exception {
     startReady("relay");
     startReady("bridge");
@@ -140,6 +141,7 @@ final class TakeOverIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void aServiceThatHasDiedUnnoticedPreventsNoTakeOver() throws Exception {
     startReady("relay");
     String[] options;
@@ -164,6 +166,7 @@ final class TakeOverIT extends TakeOverFixture {
   /// The earlier bridge waits at the relay for a broker that has died, and a relay pairs the newest
   /// link.
   @Test
+  @Tag("system")
   void aBridgeThatFinishesKeepsNoBrokerFromEnrolling() throws Exception {
     startReady("relay");
     String[] identity = {"--identity", folder.resolve("identity").toString()};
@@ -215,6 +218,7 @@ final class TakeOverIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void aTakeOverThatFailsChangesNothing() throws Exception {
     startReady("relay");
     startReady("bridge", "--service", "vault=" + requests.service());
@@ -261,6 +265,7 @@ final class TakeOverIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void earlierProcessesAreShownAndLimited() throws Exception {
     startReady("relay");
     startReady("bridge");
@@ -323,6 +328,7 @@ final class TakeOverIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void onlyAnEarlierProcessThatHangsIsKilled() throws Exception {
     startReady("relay");
     startReady("bridge");

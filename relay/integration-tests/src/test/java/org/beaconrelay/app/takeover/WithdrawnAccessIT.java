@@ -80,6 +80,7 @@ final class WithdrawnAccessIT extends TakeOverFixture {
 
   @Test
   @Needs("prlimit")
+  @Tag("system")
   void aProcessWithoutAFreeDescriptorEndsToo() throws Exception {
     replace("bridge", "--service", service.address());
     BeaconProcess first = replace("broker");
@@ -111,6 +112,7 @@ final class WithdrawnAccessIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void aReplacedBridgeEndsWhenItsDirectoryIsImported() throws Exception {
     Path identity = folder.resolve("identity");
     BeaconProcess first = startWithInvitedBroker(identity);
@@ -129,6 +131,7 @@ final class WithdrawnAccessIT extends TakeOverFixture {
 
   /// `perf/compatibility names` begins with a broker of the last release.
   @Test
+  @Tag("system")
   void aBrokerThatLacksTheNameOfItsServiceReplacesNone() throws Exception {
     String identity = folder.resolve("identity").toString();
     replace("bridge", "--service", services("a"), "--identity", identity);
@@ -151,6 +154,7 @@ final class WithdrawnAccessIT extends TakeOverFixture {
   }
 
   @Test
+  @Tag("system")
   void onlyARestartThatSucceedsRecordsItsServices() throws Exception {
     Path identity = folder.resolve("identity");
     replace("bridge", "--service", services("a"), "--identity", identity.toString());

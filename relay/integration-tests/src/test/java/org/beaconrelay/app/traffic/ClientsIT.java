@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The recipes of docs/clients.md: unmodified clients check the certificate of a service, whose
 /// only name is that of the service, while they connect to a broker.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("slow")
+@Tag("system")
 final class ClientsIT {
   private static final String NAME = "store.example.com";
   private static final int GSS_REQUEST = 80_877_104;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// its own client.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Needs({"nginx", "curl", "redis-server", "redis-cli"})
+@Tag("system")
 final class RealServicesIT {
   private static final long GIBIBYTE = 1L << 30;
   private static final int REQUESTS = 200;
@@ -121,7 +122,6 @@ final class RealServicesIT {
   }
 
   @Test
-  @Tag("system")
   void carriesAGibibyteEachWay() throws Exception {
     int port = startNginx();
     Path large = writeRandom(folder.resolve("www/large"));

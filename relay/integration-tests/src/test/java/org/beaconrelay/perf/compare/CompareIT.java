@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every contender, with each kind of load.
-@Tag("slow")
 @Tag("measurements")
+@Tag("system")
 final class CompareIT {
   private static final Path PEERS = ProjectFiles.root().resolve("perf/peers");
   private static final Map<String, String> BRIEFLY = Map.of("warmup", "0.5s", "duration", "1s");
@@ -41,7 +41,6 @@ final class CompareIT {
   @ParameterizedTest
   @ValueSource(strings = {"beacon-epoll", "haproxy", "haproxy-copy", "nginx", "go", "c"})
   @Needs({"haproxy", "nginx", "go", "cc"})
-  @Tag("system")
   void runsTheSameLoadThroughEachContender(String name) throws Exception {
     try (Contender relay = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk-both", "messages", "churn", "connections")) {
@@ -53,7 +52,6 @@ final class CompareIT {
   @ParameterizedTest
   @ValueSource(strings = {"chain-beacon", "chain-haproxy", "chain-stunnel", "chain-ssh"})
   @Needs({"haproxy", "stunnel", "sshd"})
-  @Tag("system")
   void runsTheSameLoadThroughEachChain(String name) throws Exception {
     try (Contender chain = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk", "requests", "connections")) {
@@ -65,7 +63,6 @@ final class CompareIT {
   }
 
   @Test
-  @Tag("system")
   void measuresTransfersBesideIdleConnections() throws Exception {
     Scenario scenario =
         Scenario.read(
@@ -97,7 +94,6 @@ final class CompareIT {
   }
 
   @Test
-  @Tag("system")
   void aPreheatedRelayServesAllRounds(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("result.json");
     int exitCode =
@@ -118,7 +114,6 @@ final class CompareIT {
 
   @Test
   @Needs("haproxy")
-  @Tag("system")
   void comparesSeveralThreads(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("result.json");
     int exitCode =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `beacon load chain` in a process of its own, because it takes cores and leaves brokers running.
-@Tag("slow")
+@Tag("system")
 final class ChainLoadIT {
   private static final String LAUNCHER = ProjectFiles.root().resolve("beacon").toString();
 

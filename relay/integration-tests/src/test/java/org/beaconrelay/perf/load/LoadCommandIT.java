@@ -56,6 +56,7 @@ final class LoadCommandIT {
 
   @ParameterizedTest
   @CsvSource({"--bridge-cas=1, 1", "--set=size=64, 8"})
+  @Tag("system")
   void usesSoManyBridgeCas(String option, int count, @TempDir Path folder) throws Exception {
     Path log = folder.resolve("log");
     relay.restart(folder, "--connection-log '%s'".formatted(log));
@@ -194,6 +195,7 @@ final class LoadCommandIT {
 
   @ParameterizedTest
   @CsvSource({"self-signed, on", "self-signed, off", "off, on"})
+  @Tag("system")
   void provesItsRoleIfTheRelayDemandsThat(String tls, String proof) throws Exception {
     List<String> options = List.of("--admin=off", "--tls=" + tls, "--require-proof=" + proof);
     try (RelayRun other = RelayRun.start(new Program(List.of(LAUNCHER)), List.of(), options);
@@ -249,6 +251,7 @@ final class LoadCommandIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("system")
   void aRunThatEndsEarlyLeavesAPartialResult(boolean isSignalled, @TempDir Path folder)
       throws Exception {
     Path result = Files.writeString(folder.resolve("run.json"), "earlier");

@@ -91,6 +91,7 @@ final class LoadRunnerIT {
 
   @ParameterizedTest
   @ValueSource(ints = {64, 65536})
+  @Tag("system")
   void reportsTheLoopsOfARelayUnderFullLoad(int size) throws Exception {
     Map<Figure, Double> figures = run("saturation", "pairs=16", "size=" + size, "duration=1s");
     assertThat(figures).containsEntry(Figure.EVENT_LOOPS, 1.0).containsKey(Figure.SATURATED_LOOPS);
@@ -109,6 +110,7 @@ final class LoadRunnerIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"waiting-links", "idle-pairs"})
+  @Tag("system")
   void measuresTheMemoryOfIdleLinks(String scenario) throws Exception {
     Timeline timeline = new Timeline(null);
     Map<Figure, Double> figures =
@@ -132,6 +134,7 @@ final class LoadRunnerIT {
         "--keepalive 1s,1s,9 | has not closed the links of 2 vanished peers"
       })
   @Needs(root = true)
+  @Tag("system")
   void aKeepaliveThatDoesNotShowInTimeFails(String options, String message, @TempDir Path folder)
       throws Exception {
     relay.restart(folder, options);
@@ -149,6 +152,7 @@ final class LoadRunnerIT {
 
   @ParameterizedTest
   @CsvSource({"pairing, 50000", "messages, 1000000"})
+  @Tag("system")
   void aLoadThatIsTooHighEndsWithTheRateThatWasReached(String scenario, int rate) throws Exception {
     PairSource pairs = relay.contender().pairs();
     // The load depends on the shortest round trip, and a cold relay answers late.
@@ -220,6 +224,7 @@ final class LoadRunnerIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"pairing", "messages", "saturation", "bulk", "keepalive"})
+  @Tag("system")
   void failsWhenTheRelayEnds(String scenario) {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
         .execute(relay.process().main()::destroyForcibly);

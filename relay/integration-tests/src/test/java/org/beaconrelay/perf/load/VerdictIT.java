@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Terminal, page and JSON of `beacon load` say what the run has seen.
+@Tag("system")
 final class VerdictIT {
   /// Every kernel has Reno, and no host has it as its default.
   private static final String SCRIPT =

@@ -11,10 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/// Fuzzes each target for a few seconds: parsers in the second tier, proofs and state machines in
-/// the third. `-Dbeacon.fuzz.seconds=450` runs for an hour. See docs/decisions/0020.
+/// Fuzzes each target for a few seconds. `-Dbeacon.fuzz.seconds=450` runs for an hour. See
+/// docs/decisions/0020.
 @Timeout(value = 1, unit = TimeUnit.DAYS) // a run bounds itself
-@Tag("slow")
+@Tag("system")
 final class FuzzIT {
   private static final int SECONDS_EACH = Integer.getInteger("beacon.fuzz.seconds", 6);
   private static final int SECONDS_FOR_PLANTED = 60;
@@ -26,22 +26,8 @@ final class FuzzIT {
   private static final int LEAST_COVERAGE = 20;
 
   @ParameterizedTest
-  @EnumSource(
-      mode = Mode.EXCLUDE,
-      names = {"PLANTED", "PROOF", "RENDEZVOUS", "DEADLINE", "FLOW"})
-  @Tag("long")
-  void findsNothingInAParser(FuzzTarget target) throws Exception {
-    assertFindsNothing(target);
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"PROOF", "RENDEZVOUS", "DEADLINE", "FLOW"})
-  @Tag("system")
-  void findsNothingInASlowTarget(FuzzTarget target) throws Exception {
-    assertFindsNothing(target);
-  }
-
-  private static void assertFindsNothing(FuzzTarget target) throws Exception {
+  @EnumSource(mode = Mode.EXCLUDE, names = "PLANTED")
+  void findsNothing(FuzzTarget target) throws Exception {
     FuzzRun run = target.run(SECONDS_EACH);
     if (!run.found() && run.executions() <= LEAST_EXECUTIONS) {
       run = target.run(6 * SECONDS_EACH); // on a busy host, the seeds alone use up the time

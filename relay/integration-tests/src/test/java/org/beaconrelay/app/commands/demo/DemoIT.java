@@ -49,7 +49,7 @@ final class DemoIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("system")
   void leavesNoProcessBehind() throws Exception {
     String variable = "DEMO_FOLDER=" + folder; // inherited by all its processes
     List<String> launcher = List.of(Tools.find("env"), variable);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `beacon prove` with relays for which the claims are true, and with some for which they are
 /// false.
 @Timeout(300)
-@Tag("slow")
+@Tag("system")
 final class ProveIT {
   private static final Pattern VERDICT = Pattern.compile("\"verdict\": \"([A-Z ]+)\"");
 
@@ -95,7 +95,6 @@ final class ProveIT {
 
   @Test
   @Needs({"strace", "python3"})
-  @Tag("system")
   void detectsARelayThatCopies() throws Exception {
     Path report = folder.resolve("report.json");
     Outcome outcome =
@@ -117,7 +116,6 @@ final class ProveIT {
 
   @Test
   @Needs("strace")
-  @Tag("system")
   void needsARelayThatCopiesAsControl() throws Exception {
     Outcome outcome =
         prove(List.of(), "--json", "--program", programThatReplaces("copy", "splice"));
@@ -126,7 +124,6 @@ final class ProveIT {
   }
 
   @Test
-  @Tag("system")
   void reportsMissingStrace() throws Exception {
     List<String> withoutPrograms = List.of("/usr/bin/env", "PATH=" + folder);
     Outcome outcome = prove(withoutPrograms, "--json");
@@ -144,7 +141,6 @@ final class ProveIT {
   @Needs(
       value = {"strace", "setpriv"},
       root = true)
-  @Tag("system")
   void needsNoPrivileges() throws Exception {
     String setpriv = Tools.find("setpriv");
     Outcome outcome = prove(List.of(setpriv, "--reuid=65534", "--regid=65534", "--clear-groups"));

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Fuzzes the list of info_hashes with coverage guidance. See docs/decisions/0020.
 @Timeout(value = 1, unit = TimeUnit.DAYS) // a run bounds itself
-@Tag("slow")
-@Tag("long")
+@Tag("system")
 final class HashFileFuzzIT {
   private static final int SECONDS = Integer.getInteger("beacon.fuzz.seconds", 5);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A replica has a public address that only the others can reach.
-@Tag("slow")
+@Tag("system")
 final class ReplicaBehindNatIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final InetSocketAddress PRIVATE = Replicas.clusterAddress(10);

@@ -296,6 +296,7 @@ final class ReplicasIT {
 
   /// As behind a load balancer, the bridge does not know all replicas that the broker uses.
   @Test
+  @Tag("system")
   void noRequestFailsWhileAllRestart() throws Exception {
     Path own = Files.createDirectories(folder.resolve("endpoints"));
     EndpointFiles files = EndpointFiles.make(own);

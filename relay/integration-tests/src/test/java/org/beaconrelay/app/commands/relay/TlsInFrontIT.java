@@ -13,6 +13,7 @@ import org.beaconrelay.base.pki.Sha256;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Both load balancers accept only clients that send the relay's name (SNI).
 @Timeout(120)
 @Needs({"haproxy", "nginx"})
+@Tag("system")
 final class TlsInFrontIT {
   private static final String HAPROXY =
       """
