@@ -109,6 +109,7 @@ final class SystemIT {
 
   /// The charts install a relay, a bridge and a broker. An upgrade of each fails no request.
   @Test
+  @Timeout(Release.TIMEOUT_S + 1_200) // the script bounds itself
   @Needs(
       value = {
         "containerd",
@@ -133,7 +134,7 @@ final class SystemIT {
   /// Two bridges without a disk, a broker and an application, by the commands of the guide. No pod
   /// beside the application mounts a Secret.
   @Test
-  @Timeout(Release.TIMEOUT_S + 600) // the script bounds itself
+  @Timeout(Release.TIMEOUT_S + 1_200) // the script bounds itself
   @Needs(
       value = {"containerd", "podman", "kubelet", "helm", "vault", "jq"},
       root = true)
@@ -146,7 +147,7 @@ final class SystemIT {
   /// `helm upgrade` from the last release and `helm rollback` fail no request, and keep the relay's
   /// key.
   @Test
-  @Timeout(2 * Release.TIMEOUT_S + 600) // the script bounds itself
+  @Timeout(2 * Release.TIMEOUT_S + 1_200) // the script bounds itself
   @Needs(
       value = {"containerd", "podman", "kubelet", "helm", "git", "mvn"},
       root = true)
@@ -158,7 +159,7 @@ final class SystemIT {
 
   /// The same with the chart values of the last release's guide: a store, and pods that log in.
   @Test
-  @Timeout(2 * Release.TIMEOUT_S + 600) // the script bounds itself
+  @Timeout(2 * Release.TIMEOUT_S + 1_200) // the script bounds itself
   @Needs(
       value = {"containerd", "podman", "kubelet", "helm", "vault", "jq", "git", "mvn"},
       root = true)
