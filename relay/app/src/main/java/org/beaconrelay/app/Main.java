@@ -32,14 +32,16 @@ public final class Main {
     // HTTP client.
     System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
     String command = arguments.length > 0 ? arguments[0] : "";
-    if (command.equals(RelayCommand.NAME)) {
+    boolean isRelay = command.equals(RelayCommand.NAME);
+    boolean isEndpoint = ENDPOINTS.contains(command);
+    if (isRelay) {
       Relay.prepare(); // in the background, while the command line is parsed
     }
-    if (command.equals(RelayCommand.NAME) || ENDPOINTS.contains(command)) {
+    if (isRelay || isEndpoint) {
       Hangup.receive();
     }
     Terminal terminal = Terminal.ofProcess();
-    if (ENDPOINTS.contains(command)) {
+    if (isEndpoint) {
       NativeCurves.installAndPreload(terminal::warn);
     } else {
       NativeCurves.install(terminal::warn);
