@@ -7,7 +7,7 @@ KiB at the ends, and splices in the middle. All processes share all cores. CPU t
 compilers.
 
 Each round starts all chains afresh, and runs these loads in order. The chains take short turns, so that a change in the
-host's speed affects them all. A round takes about two minutes for each chain.
+host's speed affects them all. A round takes over a minute for each chain.
 
   load               one turn                      turns: uncounted  counted
   paced requests     500 bytes from nginx on an open          1,000    2,000
