@@ -123,8 +123,9 @@ def heading() -> str:
     unmeasured = [":!perf/results", f":!{CALIBRATIONS}", ":!*.md"]
     if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", *unmeasured]).returncode != 0:
         commit += " with changes"
+    cores = len(os.sched_getaffinity(0))
     return (f"commit   {commit}\ndate     {datetime.date.today()}\n"
-            f"machine  {os.cpu_count()} x {CPU}, Linux {platform.release().partition('-')[0]}\n"
+            f"machine  {cores} x {CPU}, Linux {platform.release().partition('-')[0]}\n"
             f"tcp      congestion control {congestion_control()} on loopback\n")  # fmt: skip
 
 
