@@ -1,5 +1,5 @@
-// Starts Beacon in the image, which has no shell for the launcher of the other packages. Relay and bridge get their
-// own options for Java.
+// Starts Beacon in the image, which has no shell for the launcher of the other packages. Each role gets its own
+// options for Java.
 #include <ctype.h>
 #include <errno.h>
 #include <stdbool.h>
@@ -17,8 +17,11 @@ static char *options_of(const char *name) {
   if (strcmp(name, "relay") == 0 || strcmp(name, "prove") == 0) {
     return "@" ROOT "/lib/image-relay.options";
   }
-  if (strcmp(name, "bridge") == 0 || strcmp(name, "broker") == 0) {
-    return "@" ROOT "/lib/image-endpoint.options";
+  if (strcmp(name, "bridge") == 0) {
+    return "@" ROOT "/lib/image-bridge.options";
+  }
+  if (strcmp(name, "broker") == 0) {
+    return "@" ROOT "/lib/image-broker.options";
   }
   return "@" ROOT "/lib/image.options";
 }

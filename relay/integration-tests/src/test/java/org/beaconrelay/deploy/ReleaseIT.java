@@ -108,11 +108,13 @@ final class ReleaseIT {
         .containsPattern("Tier4InvocationThreshold += 200000 ")
         .contains("beacon relay");
     assertThat(run("sh", "-c", start, "bridge"))
-        .containsPattern("Tier4InvocationThreshold += 8000 ")
+        .containsPattern("Tier4InvocationThreshold += 16000 ")
+        .containsPattern(" NewSize += 8388608 ")
         .contains("beacon bridge");
     assertThat(run("sh", "-c", start, "broker"))
         .containsPattern("SharedArchiveFile += .*/beacon.jsa")
-        .containsPattern("Tier4InvocationThreshold += 8000 ")
+        .containsPattern("Tier4InvocationThreshold += 16000 ")
+        .containsPattern(" NewSize += 2097152 ")
         .contains("beacon broker");
   }
 

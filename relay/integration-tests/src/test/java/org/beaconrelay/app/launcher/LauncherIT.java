@@ -54,18 +54,20 @@ final class LauncherIT {
 
   @ParameterizedTest
   @CsvSource({
-    "relay, relay.jsa, 200000",
-    "prove, relay.jsa, 200000",
-    "bridge, beacon.jsa, 8000",
-    "broker, beacon.jsa, 8000"
+    "relay, relay.jsa, 200000, 2",
+    "prove, relay.jsa, 200000, 2",
+    "bridge, beacon.jsa, 16000, 8",
+    "broker, beacon.jsa, 16000, 2"
   })
-  void givesEachRoleItsOptions(String command, String archive, int callsUntilC2) throws Exception {
+  void givesEachRoleItsOptions(String command, String archive, int callsUntilC2, int youngMib)
+      throws Exception {
     assertThat(
             run(
                 "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
                     .formatted(command)))
         .containsPattern("SharedArchiveFile += .*/" + archive)
-        .containsPattern("Tier4InvocationThreshold += " + callsUntilC2 + " ");
+        .containsPattern("Tier4InvocationThreshold += " + callsUntilC2 + " ")
+        .containsPattern(" NewSize += " + (youngMib << 20) + " ");
   }
 
   /// docker compose writes them for variables that are not set.
