@@ -11,6 +11,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.server.transport.ProxyHeader;
@@ -30,8 +31,11 @@ final class AdminConnection {
   /// From accept to the end of the request header.
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  /// From the end of the request header to the end of the response.
+  /// From the end of the request header to the end of a short response.
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+
+  /// A response gets a further second for so many sent bytes. `/disclose` can have a gigabyte.
+  private static final int MIN_BYTES_PER_SECOND = 1 << 20;
 
   /// Bytes read after the response. If the client has sent more than a request, closing the socket
   /// would reset the connection, and the client could lose the response.
@@ -43,13 +47,21 @@ final class AdminConnection {
   private final Socket socket;
   private final boolean isLoopback;
   private final Function<Request, Response> pages;
+  private final Duration responseTimeout;
+  private final AtomicLong sentBytes = new AtomicLong();
   private volatile boolean isReading = true;
 
   /// @param isLoopback whether the port is bound to a loopback address
-  AdminConnection(Socket socket, boolean isLoopback, Function<Request, Response> pages) {
+  /// @param responseTimeout [#RESPONSE_TIMEOUT], except in tests
+  AdminConnection(
+      Socket socket,
+      boolean isLoopback,
+      Function<Request, Response> pages,
+      Duration responseTimeout) {
     this.socket = socket;
     this.isLoopback = isLoopback;
     this.pages = pages;
+    this.responseTimeout = responseTimeout;
   }
 
   /// Whether the request has not arrived completely yet.
@@ -60,7 +72,8 @@ final class AdminConnection {
   void run() {
     Thread timeout = Thread.ofVirtual().name("beacon-admin-timeout").start(this::closeAfterTimeout);
     try (socket) {
-      OutputStream out = new BufferedOutputStream(socket.getOutputStream());
+      OutputStream out =
+          new BufferedOutputStream(new CountedOutput(socket.getOutputStream(), sentBytes));
       serve(socket.getInputStream(), out);
       socket.shutdownOutput();
       discard(socket.getInputStream());
@@ -179,7 +192,10 @@ final class AdminConnection {
     try {
       Thread.sleep(REQUEST_TIMEOUT);
       if (!isReading) {
-        Thread.sleep(RESPONSE_TIMEOUT);
+        Thread.sleep(responseTimeout);
+        for (long addedS = 0; addedS < sentBytes.get() / MIN_BYTES_PER_SECOND; addedS++) {
+          Thread.sleep(Duration.ofSeconds(1));
+        }
       }
       close();
     } catch (InterruptedException _) {

@@ -104,7 +104,10 @@ public final class AdminPort implements Closeable {
     }
     AdminConnection connection =
         new AdminConnection(
-            socket, listener.getInetAddress().isLoopbackAddress(), Objects.requireNonNull(pages));
+            socket,
+            listener.getInetAddress().isLoopbackAddress(),
+            Objects.requireNonNull(pages),
+            AdminConnection.RESPONSE_TIMEOUT);
     open.add(connection);
     try {
       // The first virtual thread that waits for a socket creates the JDK's poller. Without a free
