@@ -9,9 +9,10 @@ from lib.results import Spread, cell, scenario, tables
 
 RELAY_LOADS = {"one-pair": "1 pair, bulk", "tunnel": "1 tunnel, bulk with confirmations", "bulk": "16 pairs, bulk",
                "messages": "64 pairs, 64-byte messages", "churn": "1,000 short pairs a second"}  # fmt: skip
-CHAIN_LOADS = {"new connections": "a new connection", "busy requests": "requests of 16 busy callers",
-               "first 2 GiB": "the first 2 GiB of downloads", "later GiB: CPU": "downloads after 8 GiB",
-               "uploads": "uploads", "paced requests: CPU": "single requests with pauses"}  # fmt: skip
+CHAIN_LOADS = {"later connections": "new connections", "busy requests": "requests of 16 busy callers",
+               "later GiB": "downloads", "uploads": "uploads", "later requests: CPU": "single requests",
+               "new connections": "the first 500 connections", "first 2 GiB": "the first 2 GiB of downloads",
+               "paced requests: CPU": "single requests 1,000 to 3,000"}  # fmt: skip
 PEERS = {"haproxy": "HAProxy", "nginx": "nginx", "c": "splice loop in C"}
 COLOURS = {"Beacon": "#5b9fe8", "HAProxy": "#6fbf9a", "nginx": "#d9a441", "splice loop in C": "#a9b1ba"}
 WIDTH, LEFT, RIGHT, TOP = 780, 240, 630, 72

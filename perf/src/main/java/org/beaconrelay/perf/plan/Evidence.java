@@ -48,10 +48,10 @@ record Evidence(List<Source> own, List<Source> published) {
     }
     List<String> notes = new ArrayList<>();
     notes.add(
-        "%s not from your host: each is the highest that we have measured on %s.%s To see what your host needs, add --calibrate%s."
+        "%s not from your host: each is the highest of our %s.%s To see what your host needs, add --calibrate%s."
             .formatted(
                 own.isEmpty() ? "The costs are" : "Some costs are",
-                Amounts.count(published.size(), "host"),
+                Amounts.count(published.size(), "calibration"),
                 saving(plan),
                 own.isEmpty() ? "" : " instead of the files"));
     List<String> unused =
