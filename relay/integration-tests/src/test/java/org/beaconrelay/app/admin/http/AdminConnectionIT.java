@@ -12,7 +12,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The time for a response. Here a short one has only the rest of the time for its request.
+/// The time for a response. Its fixed part is zero here, so a short response is cut off when the
+/// timeout for the request ends.
 @Tag("slow")
 final class AdminConnectionIT {
   private static final int MIB = 1 << 20;
