@@ -21,8 +21,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.api.EndpointStatusJson;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -146,7 +144,7 @@ public final class AdminClient {
     URI page = pageAt(address, admin.port(), path);
     return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) == null
         ? get(page)
-        : getFromLoopback(page, address instanceof Inet4Address ? "127.0.0.1" : "::1");
+        : getFromLoopback(page, address instanceof Inet4Address ? "127.0.0.1" : "::1", ANSWER_TIME);
   }
 
   private static InetAddress resolve(HostPort admin) throws ConnectException {
@@ -164,7 +162,9 @@ public final class AdminClient {
 
   /// For a port at another address of this host. Linux would make that address the source too, and
   /// the port would refuse the page. [HttpURLConnection] starts faster, but cannot choose a source.
-  private static InputStream getFromLoopback(URI page, String source) throws IOException {
+  ///
+  /// @param silence the longest wait for the next bytes
+  static InputStream getFromLoopback(URI page, String source, Duration silence) throws IOException {
     HttpClient client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -172,18 +172,16 @@ public final class AdminClient {
             .localAddress(InetAddress.ofLiteral(source))
             .connectTimeout(CONNECT_TIME)
             .build();
-    // Its own timeout ends with the header of the response.
-    CompletableFuture.delayedExecutor(2 * ANSWER_TIME.toSeconds(), TimeUnit.SECONDS)
-        .execute(client::shutdownNow);
     try {
       HttpResponse<InputStream> response =
           client.send(
-              HttpRequest.newBuilder(page).timeout(ANSWER_TIME).build(),
+              HttpRequest.newBuilder(page).timeout(silence).build(),
               HttpResponse.BodyHandlers.ofInputStream());
+      InputStream body = new TimedInput(response.body(), silence, client::shutdownNow);
       if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-        throw refusal(response.statusCode(), response.body());
+        throw refusal(response.statusCode(), body);
       }
-      return response.body();
+      return body;
     } catch (ConnectException e) { // has no message
       throw unreachable("connection refused", e);
     } catch (HttpConnectTimeoutException e) {
