@@ -50,7 +50,6 @@ CALIBRATION = f"{CALIBRATIONS}/{host_name()}.json"
 
 # The commands for each file. They run at the top of the checkout.
 COMMANDS = {
-    # This comes first: once a result has changed, the calibration would call its commit dirty.
     "plan": [
         "beacon plan --calibrate --clusters 20 --requests-per-second 2000 --port-reuse --gbit-per-second 2"
         f" --out {CALIBRATION} --html perf/results/plan.html"
@@ -119,11 +118,7 @@ COMMANDS = {
 
 
 def heading() -> str:
-    describe = ["git", "describe", "--always", "--exclude=*"]
-    commit = subprocess.run(describe, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-    unmeasured = [":!perf/results", f":!{CALIBRATIONS}", ":!*.md"]
-    if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", *unmeasured]).returncode != 0:
-        commit += " with changes"
+    commit = subprocess.run([PERF / "tools/lib/commit"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     cores = len(os.sched_getaffinity(0))
     return (f"commit   {commit}\ndate     {datetime.date.today()}\n"
             f"machine  {cores} x {CPU}, Linux {platform.release().partition('-')[0]}\n"

@@ -6,5 +6,5 @@ build_if_changed perf "$root/perf/target/beacon-perf.jar" "$root"/{perf,relay/*}
 "$root/beacon" version >/dev/null # prepares the launcher, so that no measurement waits for that
 tool=("$JAVA" "@$root/native-config/jvm.options" "@$root/perf/config/generator.options"
   "-Djava.library.path=$root/relay/app/target/native" "-Dperf.folder=$root/perf" "-Dperf.beacon=$root/beacon"
-  "-Dbeacon.commit=$(git -C "$root" describe --always --dirty --exclude='*' 2>/dev/null || echo unknown)"
+  "-Dbeacon.commit=$("$root/perf/tools/lib/commit" 2>/dev/null || echo unknown)"
   -cp "$root/relay/app/target/beacon.jar:$root/perf/target/beacon-perf.jar:$root/perf/target/lib/*")
