@@ -88,7 +88,7 @@ public final class AdminClient {
   ///
   /// @return an [ExitCode]
   public static int show(HostPort admin, String path, Terminal terminal, Printer printer) {
-    try (InputStream answer = get(admin, path)) {
+    try (InputStream answer = new WholeAnswer(get(admin, path))) {
       printer.print(answer);
       terminal.out().flush();
       return ExitCode.OK;

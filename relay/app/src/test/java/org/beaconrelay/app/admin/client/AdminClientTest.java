@@ -1,11 +1,20 @@
 package org.beaconrelay.app.admin.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
@@ -38,5 +47,29 @@ final class AdminClientTest {
       relay.close();
       assertThat(AdminClient.firstOpen(bridge, List.of(port(relay)))).isEqualTo(bridge);
     }
+  }
+
+  @Test
+  void saysThatAnAnswerWasCutOff() throws Exception {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream print = new PrintStream(printed, true, UTF_8);
+    Terminal terminal = new Terminal(Map.of(), InputStream.nullInputStream(), print, print, false);
+    try (ServerSocket relay = listen()) {
+      FutureTask<Integer> exitCode =
+          new FutureTask<>(() -> AdminClient.show(port(relay), "/", terminal, terminal::copy));
+      Thread.ofPlatform().daemon().start(exitCode);
+
+      try (Socket client = relay.accept()) {
+        client
+            .getOutputStream()
+            .write(
+                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\na\n\r\n"
+                    .getBytes(UTF_8));
+        client.shutdownOutput();
+
+        assertThat(exitCode.get()).isEqualTo(ExitCode.FAILURE);
+      }
+    }
+    assertThat(printed.toString(UTF_8)).contains("was cut off", "output is incomplete");
   }
 }
