@@ -55,10 +55,6 @@ CALIBRATION = f"{CALIBRATIONS}/{host_name()}.json"
 
 # The commands for each file. They run at the top of the checkout.
 COMMANDS = {
-    "plan": [
-        "beacon plan --calibrate --clusters 20 --requests-per-second 2000 --port-reuse --gbit-per-second 2"
-        f" --out {CALIBRATION} --html perf/results/plan.html"
-    ],
     "compare": [
         f"perf/compare --scenario one-pair,tunnel,bulk {RELAYS} --preheat 15 --set warmup=0.5s",
         f"perf/compare --scenario messages {RELAYS},haproxy-copy --preheat 15 --set warmup=0.5s",
@@ -95,6 +91,10 @@ COMMANDS = {
         "beacon load pairing --set rate=40 --set warmup=120s --set duration=30s",
         "beacon load waiting-links",
         "beacon load idle-pairs",
+    ],
+    "plan": [
+        "beacon plan --calibrate --clusters 20 --requests-per-second 2000 --port-reuse --gbit-per-second 2"
+        f" --out {CALIBRATION} --html perf/results/plan.html"
     ],
     "ceilings": [f"perf/ceilings --calibration {CALIBRATION}"],
     "startup": ["perf/startup"],
