@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
@@ -209,5 +210,25 @@ final class StatusIT {
         .containsExactly(
             "no connection to relay 127.0.0.1:1 yet",
             "no connection to relay gone:1: no such host, or DNS fails");
+  }
+
+  @Test
+  void listsEachRelayWhileANameIsLookedUp() {
+    AtomicReference<Relays> relays = new AtomicReference<>();
+    List<Integer> listed = new ArrayList<>();
+    relays.set(
+        new Relays(
+            new RelayRoute(
+                List.of(new HostPort("127.0.0.1", 1), new HostPort("127.0.0.2", 1)),
+                Map.of(),
+                new RelayTrust.Plain()),
+            new RecordingObserver(),
+            host -> {
+              listed.add(relays.get().status().size());
+              return List.of(InetAddress.ofLiteral(host));
+            }));
+    relays.get().lookUp();
+    listed.add(relays.get().status().size());
+    assertThat(listed).containsExactly(2, 2, 2);
   }
 }

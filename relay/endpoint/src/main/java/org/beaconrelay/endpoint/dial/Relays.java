@@ -33,7 +33,7 @@ public final class Relays {
 
   /// The relays as configured.
   ///
-  /// @param unknown those that were not resolved yet
+  /// @param unknown the status of each, for as long as it has no replica
   private record Names(RelayRoute route, Map<HostPort, PeerStatus> unknown) {}
 
   private final EndpointObserver observer;
@@ -101,7 +101,6 @@ public final class Relays {
       HttpProxy proxy = current.route().proxies().get(relay);
       try {
         found.addAll(replicasOf(relay, proxy, resolver));
-        current.unknown().remove(relay);
       } catch (UnknownHostException e) {
         String place = proxy == null ? relay.toString() : relay + ": proxy " + proxy.address();
         observer.onProblem("relay %s: %s".formatted(place, ErrorText.of(e)));
@@ -144,11 +143,17 @@ public final class Relays {
 
   /// Each address, and each relay that has none.
   public List<PeerStatus> status() {
+    Map<Replica, Reachability> known;
+    Names current;
+    synchronized (this) { // or a lookup could make a relay appear twice, or not at all
+      known = Map.copyOf(replicas);
+      current = names;
+    }
     Set<HostPort> withAddress =
-        replicas.keySet().stream().map(Replica::relay).collect(Collectors.toSet());
+        known.keySet().stream().map(Replica::relay).collect(Collectors.toSet());
     return Stream.concat(
-            replicas.values().stream().map(Reachability::status),
-            names.unknown().entrySet().stream()
+            known.values().stream().map(Reachability::status),
+            current.unknown().entrySet().stream()
                 .filter(relay -> !withAddress.contains(relay.getKey()))
                 .map(Map.Entry::getValue))
         .sorted(Comparator.comparing(status -> status.peer().toString()))
