@@ -116,9 +116,7 @@ final class LargeConfigTest {
   @Tag("system")
   @ValueSource(strings = {"x", "1", ":", "a.", "a:/", " ", "@", "=", "[", "\"", "-", "%"})
   void eachKindOfOptionRefusesALongValueOrTakesIt(String piece) {
-    // Behind each "a:/", the search for a login reads 200 characters: linear, but ten times slower.
-    int length = piece.equals("a:/") ? 40_000 : 200_000;
-    String value = "1" + piece.repeat(length / piece.length()) + "!";
+    String value = "1" + piece.repeat(200_000 / piece.length()) + "!";
     Set<String> tried = new HashSet<>();
     for (OptionSet options : List.of(RelayOptions.ALL, BridgeOptions.ALL, BrokerOptions.ALL)) {
       for (Option<?> option : options.own()) {

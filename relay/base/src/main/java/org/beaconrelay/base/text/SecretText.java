@@ -1,5 +1,6 @@
 package org.beaconrelay.base.text;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Recognises secrets of a known form: PEM, invitations, tokens and URLs with a login. People paste
@@ -10,7 +11,7 @@ public final class SecretText {
   /// Line ends of PEM as they are typed, and as JSON and [Quoted] write them.
   private static final String BREAK = "(?:\\s|\\\\[nr]|\\\\u\\{[ad]}){0,20}";
 
-  private static final Pattern KNOWN =
+  private static final Pattern WITHOUT_LOGIN =
       Pattern.compile(
           String.join(
               "|",
@@ -22,19 +23,27 @@ public final class SecretText {
               // Tokens of Vault and OpenBao: service, batch and recovery.
               "(?<![\\w.-])(?:hv[sbr]\\.[\\w-]{20}|[sbr]\\.[A-Za-z0-9]{24})[\\w.-]*",
               // A JWT: its header begins with {".
-              "(?i:eyJ)[\\w-]{8,200}\\.[\\w-]+\\.[\\w-]*",
-              // User and password of a URL, except in advice. A path has lost one slash.
-              "(?<=\\w:/)(?!/?USER:)/?[^\\s/:]{0,200}:\\S{1,200}(?=@)"));
+              "(?i:eyJ)[\\w-]{8,200}\\.[\\w-]+\\.[\\w-]*"));
+
+  /// User and password of a URL, except in advice. A path has lost one slash.
+  private static final String LOGIN = "(?<=\\w:/)(?!/?USER:)/?[^\\s/:]{0,200}:\\S{1,200}(?=@)";
+
+  private static final Pattern WITH_LOGIN = Pattern.compile(WITHOUT_LOGIN.pattern() + "|" + LOGIN);
 
   private SecretText() {}
 
   /// Whether a text has a secret.
   public static boolean isIn(String text) {
-    return KNOWN.matcher(text).find();
+    return secretsIn(text).find();
   }
 
   /// A text with `***` in place of each secret.
   public static String hide(String text) {
-    return KNOWN.matcher(text).replaceAll(HIDDEN);
+    return secretsIn(text).replaceAll(HIDDEN);
+  }
+
+  /// The search for a login reads up to 400 characters behind each `:/`, and needs an `@` there.
+  private static Matcher secretsIn(String text) {
+    return (text.contains("@") ? WITH_LOGIN : WITHOUT_LOGIN).matcher(text);
   }
 }
