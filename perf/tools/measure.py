@@ -36,11 +36,8 @@ FOUR_TUNNELS = "--set brokers=4 --set streams=4 --set requests=0 --set warmup=20
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
 # What beacon plan answers from without --calibrate: one file for each kind of host.
 CALIBRATIONS = "perf/src/main/resources/org/beaconrelay/perf/plan/published"
-# What the heading and the command say already, and the progress and log on the console of perf/million.
-NO_RESULT = re.compile(
-    r"(?m)^((command|commit|date|kernel|cpu|load|cores|path|\.\.\.) {2,}"
-    r"|\S+Z beacon: warning: host:|\[.*\] reboot:).*\n"
-)
+# What the heading and the command say already.
+REPEATED = re.compile(r"(?m)^(command|commit|date|kernel|cpu|load|cores|path) {2,}.*\n")
 CPU = (re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [platform.machine()])[0]
 
 
@@ -139,7 +136,7 @@ def measure(name: str, launcher: str) -> bool:
         if program == "perf/ceilings":
             arguments += ["--beacon", launcher]
         run = subprocess.run([launcher if program == "beacon" else program, *arguments], stdout=subprocess.PIPE)
-        output = NO_RESULT.sub("", run.stdout.decode())
+        output = REPEATED.sub("", run.stdout.decode())
         text += f"\n$ {command}\n\n{output.strip()}\n"
         if run.returncode != 0 and "| ---" not in output:
             print(f"{text}\nmeasure: exit code {run.returncode}, so {name}.txt stays as it was", file=sys.stderr)

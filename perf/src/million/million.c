@@ -141,7 +141,7 @@ static void open_links(void) {
     open_batch(links - opened < BATCH ? links - opened : BATCH);
     if (opened * 20L / links > shown) {
       shown = opened * 20L / links;
-      printf("...     %d links, %ld MiB\n", opened, process_kib("VmRSS:") / 1024);
+      fprintf(stderr, "...     %d links, %ld MiB\n", opened, process_kib("VmRSS:") / 1024);
     }
   }
   need(!sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){0}), "lower the priority");
@@ -167,7 +167,7 @@ static long check_pairs(void) {
 static void download(const char *page) {
   char command[128];
   alarm(PATIENCE_S);
-  printf("...     /%s\n", page);
+  fprintf(stderr, "...     /%s\n", page);
   sprintf(command, ": >/tmp/%1$s; wget -q -O /tmp/%1$s http://127.0.0.1:9443/%1$s", page);
   if (system(command)) check(false, "/%s has not answered in full", page);
 }
@@ -245,7 +245,7 @@ static void check_memory(const char *when, long kib, long idle_kib) {
 
 static void check_stop(void) {
   int status;
-  puts("...     stop");
+  fputs("...     stop\n", stderr);
   alarm(PATIENCE_S);
   need(!kill(relay, SIGTERM) && waitpid(relay, &status, 0) == relay, "stop the relay");
   check(!status, "stop: exit code %d", WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
