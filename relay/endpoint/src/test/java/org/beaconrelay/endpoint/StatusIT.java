@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -215,20 +216,32 @@ final class StatusIT {
   @Test
   void listsEachRelayWhileANameIsLookedUp() {
     AtomicReference<Relays> relays = new AtomicReference<>();
-    List<Integer> listed = new ArrayList<>();
+    AtomicBoolean dnsWorks = new AtomicBoolean();
+    List<PeerStatus> duringLastName = new ArrayList<>();
     relays.set(
         new Relays(
             new RelayRoute(
-                List.of(new HostPort("127.0.0.1", 1), new HostPort("127.0.0.2", 1)),
+                List.of(new HostPort("a", 1), new HostPort("b", 1)),
                 Map.of(),
                 new RelayTrust.Plain()),
             new RecordingObserver(),
             host -> {
-              listed.add(relays.get().status().size());
-              return List.of(InetAddress.ofLiteral(host));
+              if (!dnsWorks.get()) {
+                throw new UnknownHostException();
+              }
+              if (host.equals("b")) {
+                duringLastName.addAll(relays.get().status());
+              }
+              return List.of(InetAddress.getLoopbackAddress());
             }));
     relays.get().lookUp();
-    listed.add(relays.get().status().size());
-    assertThat(listed).containsExactly(2, 2, 2);
+    dnsWorks.set(true);
+    relays.get().lookUp();
+    assertThat(duringLastName)
+        .extracting(PeerStatus::fault)
+        .containsExactly(
+            "no connection to relay a:1 yet",
+            "no connection to relay b:1: no such host, or DNS fails");
+    assertThat(relays.get().status()).hasSize(2);
   }
 }

@@ -101,6 +101,7 @@ public final class Relays {
       HttpProxy proxy = current.route().proxies().get(relay);
       try {
         found.addAll(replicasOf(relay, proxy, resolver));
+        current.unknown().put(relay, withoutAddress(relay, PeerStatus.State.UNTRIED, ""));
       } catch (UnknownHostException e) {
         String place = proxy == null ? relay.toString() : relay + ": proxy " + proxy.address();
         observer.onProblem("relay %s: %s".formatted(place, ErrorText.of(e)));
