@@ -204,6 +204,12 @@ public final class AdminClient {
     if (status != HttpURLConnection.HTTP_OK) {
       throw refusal(status, connection.getErrorStream());
     }
+    // The port always sends one of these. The JDK takes a header that is cut off for a whole one.
+    if (connection.getContentLengthLong() < 0
+        && connection.getHeaderField("Transfer-Encoding") == null) {
+      connection.disconnect();
+      throw new IOException("the answer was cut off in its header, or is not from Beacon");
+    }
     return connection.getInputStream();
   }
 

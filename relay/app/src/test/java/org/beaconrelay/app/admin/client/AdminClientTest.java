@@ -51,6 +51,17 @@ final class AdminClientTest {
 
   @Test
   void saysThatAnAnswerWasCutOff() throws Exception {
+    assertThat(failureAfter("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\na\n\r\n"))
+        .contains("was cut off", "output is incomplete");
+  }
+
+  @Test
+  void aHeaderThatIsCutOffIsNoEmptyPage() throws Exception {
+    assertThat(failureAfter("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n"))
+        .contains("was cut off in its header");
+  }
+
+  private static String failureAfter(String answer) throws Exception {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream print = new PrintStream(printed, true, UTF_8);
     Terminal terminal = new Terminal(Map.of(), InputStream.nullInputStream(), print, print, false);
@@ -60,16 +71,12 @@ final class AdminClientTest {
       Thread.ofPlatform().daemon().start(exitCode);
 
       try (Socket client = relay.accept()) {
-        client
-            .getOutputStream()
-            .write(
-                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\na\n\r\n"
-                    .getBytes(UTF_8));
+        client.getOutputStream().write(answer.getBytes(UTF_8));
         client.shutdownOutput();
 
         assertThat(exitCode.get()).isEqualTo(ExitCode.FAILURE);
       }
     }
-    assertThat(printed.toString(UTF_8)).contains("was cut off", "output is incomplete");
+    return printed.toString(UTF_8);
   }
 }
