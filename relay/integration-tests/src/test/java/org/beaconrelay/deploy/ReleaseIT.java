@@ -113,7 +113,7 @@ final class ReleaseIT {
         .contains("beacon bridge");
     assertThat(run("sh", "-c", start, "broker"))
         .containsPattern("SharedArchiveFile += .*/beacon.jsa")
-        .containsPattern("Tier4InvocationThreshold += 16000 ")
+        .containsPattern("Tier4InvocationThreshold += 8000 ")
         .containsPattern(" NewSize += 2097152 ")
         .contains("beacon broker");
   }

@@ -57,7 +57,7 @@ final class LauncherIT {
     "relay, relay.jsa, 200000, 2",
     "prove, relay.jsa, 200000, 2",
     "bridge, beacon.jsa, 16000, 8",
-    "broker, beacon.jsa, 16000, 2"
+    "broker, beacon.jsa, 8000, 2"
   })
   void givesEachRoleItsOptions(String command, String archive, int callsUntilC2, int youngMib)
       throws Exception {
