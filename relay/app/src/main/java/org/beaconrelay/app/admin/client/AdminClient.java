@@ -204,7 +204,7 @@ public final class AdminClient {
     if (status != HttpURLConnection.HTTP_OK) {
       throw refusal(status, connection.getErrorStream());
     }
-    // The port always sends one of these. The JDK takes a header that is cut off for a whole one.
+    // The JDK accepts a header that is cut off. A whole one from Beacon has one of these fields.
     if (connection.getContentLengthLong() < 0
         && connection.getHeaderField("Transfer-Encoding") == null) {
       connection.disconnect();
