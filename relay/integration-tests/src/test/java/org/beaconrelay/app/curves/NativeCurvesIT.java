@@ -3,15 +3,12 @@ package org.beaconrelay.app.curves;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
-import org.beaconrelay.app.fixtures.CountingService;
-import org.beaconrelay.app.fixtures.InvitationFile;
-import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.fixtures.FirstAnswer;
 import org.beaconrelay.app.fixtures.Programs;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.junit.jupiter.api.Test;
@@ -40,38 +37,16 @@ final class NativeCurvesIT {
 
   @Test
   void norForAnEnrolmentAndATunnel() throws Exception {
-    List<String> logged =
-        List.of("env", "_JAVA_OPTIONS=-Xlog:class+load:file=%s/classes-%%p".formatted(folder));
-    String identity = "--identity=" + folder.resolve("bridge");
-    try (CountingService service = new CountingService();
-        BeaconProcess relay =
-            BeaconProcess.start(logged, folder, List.of("relay", "--listen=127.0.0.1:0"));
-        BeaconProcess bridge =
-            BeaconProcess.start(
-                logged,
-                folder,
-                List.of(
-                    "bridge",
-                    "--relay=127.0.0.1:" + relay.awaitReady().address().getPort(),
-                    "--relay-pin=" + relay.awaitReady().certificateSha256(),
-                    "--service=" + service.address(),
-                    identity))) {
-      bridge.awaitReady();
-      String invitation =
-          "--invite=" + InvitationFile.of(folder, Outcome.of("invite", "app", identity).out());
-      try (BeaconProcess broker =
-              BeaconProcess.start(
-                  logged, folder, List.of("broker", invitation, "--listen=127.0.0.1:0"));
-          Socket caller = CountingService.connect(broker.awaitReady().address())) {
-        assertThat(CountingService.answers(caller, 1)).isTrue();
-      }
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      assertThat(files.filter(file -> file.toString().contains("/classes-")))
-          .hasSize(3)
-          .allMatch(file -> contentOf(file.toFile()).contains("NativeSignature"))
-          .noneMatch(file -> contentOf(file.toFile()).contains(JAVA_CURVES));
-    }
+    List<String> logs =
+        FirstAnswer.observe(
+            folder,
+            role -> "-Xlog:class+load:file=%s/classes-%s".formatted(folder, role),
+            () ->
+                Stream.of("relay", "bridge", "broker")
+                    .map(role -> contentOf(folder.resolve("classes-" + role).toFile()))
+                    .toList());
+    assertThat(logs.stream().filter(log -> log.contains("NativeSignature")).count()).isEqualTo(3);
+    assertThat(logs.stream().filter(log -> log.contains(JAVA_CURVES)).count()).isZero();
   }
 
   @Test

@@ -2,15 +2,11 @@ package org.beaconrelay.app.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.beaconrelay.app.fixtures.BeaconProcess;
-import org.beaconrelay.app.fixtures.CountingService;
-import org.beaconrelay.app.fixtures.InvitationFile;
-import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.fixtures.FirstAnswer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,39 +23,17 @@ final class BrokerStartIT {
 
   @BeforeAll
   static void startABroker(@TempDir Path folder) throws Exception {
-    String identity = "--identity=" + folder.resolve("bridge");
-    Path log = folder.resolve("classes");
-    try (CountingService service = new CountingService();
-        BeaconProcess relay =
-            BeaconProcess.start(List.of(), folder, List.of("relay", "--listen=127.0.0.1:0"));
-        BeaconProcess bridge =
-            BeaconProcess.start(
-                List.of(),
-                folder,
-                List.of(
-                    "bridge",
-                    "--relay=127.0.0.1:" + relay.awaitReady().address().getPort(),
-                    "--relay-pin=" + relay.awaitReady().certificateSha256(),
-                    "--service=" + service.address(),
-                    identity))) {
-      bridge.awaitReady();
-      String invitation =
-          "--invite=" + InvitationFile.of(folder, Outcome.of("invite", "app", identity).out());
-      try (BeaconProcess broker =
-              BeaconProcess.start(
-                  List.of("env", "_JAVA_OPTIONS=-Xlog:class+init:file=" + log),
-                  folder,
-                  List.of("broker", invitation, "--listen=127.0.0.1:0", "--drain-timeout=1s"));
-          Socket caller = CountingService.connect(broker.awaitReady().address())) {
-        assertThat(CountingService.answers(caller, 1)).isTrue();
-        classes =
-            INITIALIZED
-                .matcher(Files.readString(log))
-                .results()
-                .map(line -> new Initialized(line.group(1), line.group(2)))
-                .toList();
-      }
-    }
+    String log =
+        FirstAnswer.observe(
+            folder,
+            role -> "-Xlog:class+init:file=%s/classes-%s".formatted(folder, role),
+            () -> Files.readString(folder.resolve("classes-broker")));
+    classes =
+        INITIALIZED
+            .matcher(log)
+            .results()
+            .map(line -> new Initialized(line.group(1), line.group(2)))
+            .toList();
   }
 
   @Test
