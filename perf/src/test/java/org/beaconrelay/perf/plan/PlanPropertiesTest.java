@@ -254,13 +254,14 @@ final class PlanPropertiesTest {
 
         // Each figure is rounded. A count, which has no unit, is rounded up to a whole number.
         boolean isCount = bar.group(4).endsWith(" of " + bar.group(6));
-        double rounding = 1.2 + (isCount ? 100 / decimal(bar.group(6)) : 0);
+        double least = percent - (isCount ? 100 / decimal(bar.group(6)) : 0);
+        double rounding = 1.2 + percent / 100;
         assertThat(decimal(bar.group(3)))
             .as(report)
-            .isCloseTo(percent, within(rounding + percent / 100));
+            .isBetween(least - rounding, percent + rounding);
         assertThat(decimal(width))
             .as(bar.group())
-            .isCloseTo(Math.min(100, percent), within(rounding));
+            .isBetween(Math.min(100, least) - 1.2, Math.min(100, percent) + 1.2);
         assertThat(4.0 * bar.group(2).length()).isCloseTo(decimal(width), within(4.1));
         if (bar.group(1).contains("--") && enough.equals("yes")) {
           assertThat(bar.group(1)).as("a setting").isEqualTo(lowest);

@@ -61,7 +61,8 @@ final class AdminClientTest {
     for (String length : List.of("Transfer-Encoding: chunked", "Content-Length: 12")) {
       String header = status + "Content-Type: text/plain\r\n" + length + "\r\n\r\n";
       for (int end = status.length(); end <= header.length(); end++) {
-        assertThat(failureAfter(header.substring(0, end))).contains("was cut off");
+        assertThat(failureAfter(header.substring(0, end)))
+            .contains(end <= header.indexOf(length) ? "was cut off in its header" : "was cut off");
       }
     }
   }
