@@ -50,7 +50,7 @@ public final class Backoff {
   /// Returns the delay after a failed attempt. Half of it is random.
   public Duration afterFailure() {
     long halfMs = next.toMillis() / 2;
-    next = min(next.plus(next), max);
+    next = min(next.plus(next), max); // multipliedBy would load BigDecimal at a broker's start
     return Duration.ofMillis(halfMs + upTo(halfMs));
   }
 

@@ -43,6 +43,7 @@ public final class Durations {
               .formatted(matcher.group(1)));
     }
     Unit unit = Unit.valueOf(matcher.group(2).toUpperCase(Locale.ROOT));
+    // Duration.multipliedBy would load BigDecimal at a broker's start.
     long tooMany = max.toMillis() / unit.ms + 1; // so that the product cannot overflow
     long amount = Math.min(Long.parseLong(matcher.group(1)), tooMany);
     Duration duration = Duration.ofMillis(amount * unit.ms);
