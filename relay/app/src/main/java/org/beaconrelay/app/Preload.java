@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.app.curves.NativeCurves;
+import org.beaconrelay.app.terminal.Terminal;
 
 /// Loads the libraries for cryptography on another thread, while a bridge or broker reads its
 /// options and its identity.
@@ -39,8 +40,11 @@ final class Preload {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[0], null);
       context.getDefaultSSLParameters();
-    } catch (GeneralSecurityException | LinkageError _) {
-      // A setting of the JDK is wrong. Netty makes the same calls, and gets the failure again.
+    } catch (GeneralSecurityException | LinkageError e) {
+      // Netty hides this failure, and says only that TLS 1.3 is not supported.
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      Terminal.ofProcess()
+          .warn("Java cannot load TLS. Check its settings jdk.tls.*: " + cause.getMessage());
     }
   }
 }

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WrongJavaTlsIT {
   @ParameterizedTest
   @ValueSource(strings = {"jdk.tls.namedGroups", "jdk.tls.client.protocols"})
-  void theThreadThatLoadsAheadNeitherEndsABridgeNorComplains(String property, @TempDir Path folder)
-      throws Exception {
+  void aBridgeNamesTheCauseAndStaysUp(String property, @TempDir Path folder) throws Exception {
     try (BeaconProcess bridge =
         BeaconProcess.start(
             List.of("env", "_JAVA_OPTIONS=-D" + property + "=wrong"),
@@ -25,7 +24,10 @@ final class WrongJavaTlsIT {
                 "--service=127.0.0.1:1",
                 "--identity=" + folder.resolve("bridge")))) {
       bridge.awaitErr("relay 127.0.0.1:1");
-      assertThat(bridge.err()).doesNotContain("beacon-prepare", "Preload");
+      bridge.awaitErr("Java cannot load TLS");
+      assertThat(bridge.err())
+          .containsPattern("Java cannot load TLS.*wrong")
+          .doesNotContain("beacon-prepare", "Preload");
     }
   }
 }
