@@ -229,6 +229,7 @@ final class ReleaseIT {
         .containsPattern("GiB/s +\\| [\\d.]+( \\([\\d.]+ Mbit/s\\))? +\\| \\d");
   }
 
+  /// Also on a slow host, where soft references expire while Java writes the archives.
   @Test
   @Tag("system")
   void classDataArchivesAreReproducible() throws Exception {
@@ -239,7 +240,8 @@ final class ReleaseIT {
       Files.delete(copy.resolve(archive));
     }
 
-    run(Release.PROJECT.resolve("deploy/class-data").toString(), copy.toString());
+    String slowHost = "JAVA_TOOL_OPTIONS=-XX:SoftRefLRUPolicyMSPerMB=0";
+    run("env", slowHost, Release.PROJECT.resolve("deploy/class-data").toString(), copy.toString());
     for (String archive : archives) {
       assertThat(Files.mismatch(copy.resolve(archive), release.tree().resolve(archive)))
           .as(archive)
