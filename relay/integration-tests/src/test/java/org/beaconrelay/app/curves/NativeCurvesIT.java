@@ -1,12 +1,10 @@
 package org.beaconrelay.app.curves;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.contentOf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.FirstAnswer;
 import org.beaconrelay.app.fixtures.Programs;
@@ -37,14 +35,8 @@ final class NativeCurvesIT {
 
   @Test
   void norForAnEnrolmentAndATunnel() throws Exception {
-    List<String> logs =
-        FirstAnswer.observe(
-            folder,
-            role -> "-Xlog:class+load:file=%s/classes-%s".formatted(folder, role),
-            () ->
-                Stream.of("relay", "bridge", "broker")
-                    .map(role -> contentOf(folder.resolve("classes-" + role).toFile()))
-                    .toList());
+    FirstAnswer answer = FirstAnswer.logging("class+load", folder);
+    List<String> logs = List.of(answer.relayLog(), answer.bridgeLog(), answer.brokerLog());
     assertThat(logs.stream().filter(log -> log.contains("NativeSignature")).count()).isEqualTo(3);
     assertThat(logs.stream().filter(log -> log.contains(JAVA_CURVES)).count()).isZero();
   }

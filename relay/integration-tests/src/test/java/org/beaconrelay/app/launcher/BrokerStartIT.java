@@ -2,7 +2,6 @@ package org.beaconrelay.app.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -23,14 +22,9 @@ final class BrokerStartIT {
 
   @BeforeAll
   static void startABroker(@TempDir Path folder) throws Exception {
-    String log =
-        FirstAnswer.observe(
-            folder,
-            role -> "-Xlog:class+init:file=%s/classes-%s".formatted(folder, role),
-            () -> Files.readString(folder.resolve("classes-broker")));
     classes =
         INITIALIZED
-            .matcher(log)
+            .matcher(FirstAnswer.logging("class+init", folder).brokerLog())
             .results()
             .map(line -> new Initialized(line.group(1), line.group(2)))
             .toList();
