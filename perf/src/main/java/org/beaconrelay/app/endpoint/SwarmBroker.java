@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.beaconrelay.app.commands.broker.BrokerConfig;
+import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// package of that command, so that it has the same defaults, and renews in the same way.
 @NullMarked
 public final class SwarmBroker {
-  private final BrokerConfig config;
+  private final CheckedBroker config;
   private final BrokerMembership membership;
   private @Nullable Broker running;
 
@@ -35,7 +35,7 @@ public final class SwarmBroker {
     Map<String, String> variables = new HashMap<>();
     options.forEach((option, value) -> variables.put(option.variable(), value));
     OptionValues values = new OptionValues(BrokerOptions.ALL, Map.of(), variables);
-    BrokerConfig read = BrokerConfig.read(values);
+    CheckedBroker read = CheckedBroker.read(values);
     if (read == null || !values.problems().isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", values.problems().lines()));
     }

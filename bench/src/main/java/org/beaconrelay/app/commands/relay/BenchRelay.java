@@ -33,7 +33,7 @@ public record BenchRelay(RelaySettings settings, RelayTrust trust) {
             RelayOptions.REQUIRE_PROOF,
             hasTls ? "on" : "off");
     OptionValues values = new OptionValues(RelayOptions.ALL, flags, Map.of());
-    RelayConfig config = RelayConfigReader.read(values, Host.read());
+    CheckedRelay config = RelayHostCheck.read(values, Host.read());
     if (!values.problems().isEmpty()) {
       throw new IllegalStateException(String.join("\n", values.problems().lines()));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.beaconrelay.app.identity.StoreFlags;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.store.StoreShell;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
@@ -93,7 +93,7 @@ public final class StoreCommand implements Subcommand {
         isUpgrade || isConfirmation
             ? StoreFlags.read(arguments, terminal)
             : StoreFlags.readOrPackaged(arguments, terminal);
-    KvEngine store = StoreConfig.ofCommand(values);
+    KvEngine store = StoreClients.ofCommand(values);
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       values
           .problems()

@@ -34,7 +34,7 @@ final class CertificateRenewal implements FileWatch.Reader {
   }
 
   static FileWatch watch(ConfigInUse config, Endpoint endpoint, Terminal terminal) {
-    EndpointConfig inUse = config.get();
+    CheckedEndpoint inUse = config.get();
     List<Path> files = new ArrayList<>();
     Stream.of(EndpointOptions.CA, EndpointOptions.CERT, EndpointOptions.KEY)
         .map(inUse.values()::find)
@@ -55,12 +55,12 @@ final class CertificateRenewal implements FileWatch.Reader {
     config.update(this::renew);
   }
 
-  private EndpointConfig renew(EndpointConfig inUse) throws BadValueException {
+  private CheckedEndpoint renew(CheckedEndpoint inUse) throws BadValueException {
     OptionValues values = inUse.values().again();
     if (inUse.role() == Role.BRIDGE) {
       checkBridgeCas(inUse, values);
     }
-    EndpointConfig renewed = EndpointConfig.read(values, inUse.role());
+    CheckedEndpoint renewed = CheckedEndpoint.read(values, inUse.role());
     if (renewed == null || !values.problems().isEmpty()) {
       throw new BadValueException(String.join("; ", values.problems().lines()));
     }
@@ -95,7 +95,7 @@ final class CertificateRenewal implements FileWatch.Reader {
 
   /// Rejects a new bridge CA: it has another info_hash, which the brokers do not announce yet. A
   /// broker may change its CA at any time.
-  private static void checkBridgeCas(EndpointConfig inUse, OptionValues values)
+  private static void checkBridgeCas(CheckedEndpoint inUse, OptionValues values)
       throws BadValueException {
     List<Path> files = Objects.requireNonNull(values.find(EndpointOptions.CA));
     for (int i = 0; i < files.size(); i++) {

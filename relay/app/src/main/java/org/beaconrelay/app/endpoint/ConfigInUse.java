@@ -15,18 +15,18 @@ final class ConfigInUse {
   /// Switches the endpoint to another configuration. It must not wait for the network.
   interface Update {
     /// @throws BadValueException if nothing has changed
-    EndpointConfig apply(EndpointConfig inUse) throws BadValueException;
+    CheckedEndpoint apply(CheckedEndpoint inUse) throws BadValueException;
   }
 
   private final Lock turn = new ReentrantLock();
-  private volatile EndpointConfig config;
+  private volatile CheckedEndpoint config;
 
-  ConfigInUse(EndpointConfig atStart) {
+  ConfigInUse(CheckedEndpoint atStart) {
     this.config = atStart;
   }
 
   /// Does not block.
-  EndpointConfig get() {
+  CheckedEndpoint get() {
     return config;
   }
 
@@ -44,7 +44,7 @@ final class ConfigInUse {
   void prepare(Change change, Preparation preparation) throws IOException, InterruptedException {
     turn.lockInterruptibly();
     change.onAbort(turn::unlock);
-    EndpointConfig next = preparation.prepare(config);
+    CheckedEndpoint next = preparation.prepare(config);
     change.onCommit(
         () -> {
           config = next;
@@ -54,6 +54,6 @@ final class ConfigInUse {
 
   /// Prepares the endpoint for another configuration, and returns that.
   interface Preparation {
-    EndpointConfig prepare(EndpointConfig inUse) throws IOException, InterruptedException;
+    CheckedEndpoint prepare(CheckedEndpoint inUse) throws IOException, InterruptedException;
   }
 }

@@ -41,7 +41,7 @@ public final class EndpointGrants {
   /// @param values those that are in use
   /// @param keptCa the info_hash of its directory or store; null if it has certificate files
   public static Grants ofBridge(
-      EndpointConfig config,
+      CheckedEndpoint config,
       OptionValues values,
       List<NamedService> services,
       @Nullable String keptCa) {
@@ -112,7 +112,7 @@ public final class EndpointGrants {
   /// @param bridgeCa the info_hash that it uses now
   /// @param bridges those that it knows now
   public static Grants ofBroker(
-      EndpointConfig config,
+      CheckedEndpoint config,
       OptionValues values,
       List<Listener> listeners,
       String bridgeCa,
@@ -143,7 +143,7 @@ public final class EndpointGrants {
     return all.withOthers(BrokerOptions.ALL.own(), values);
   }
 
-  private static EndpointGrants ofBoth(EndpointConfig config) {
+  private static EndpointGrants ofBoth(CheckedEndpoint config) {
     EndpointGrants all = new EndpointGrants();
     all.word(
         EndpointOptions.REQUIRE_POST_QUANTUM,

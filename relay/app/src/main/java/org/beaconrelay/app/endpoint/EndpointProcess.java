@@ -75,7 +75,7 @@ public final class EndpointProcess implements EndpointObserver {
   private final String role;
 
   /// That of the start. See [#inUse] for the relays.
-  private final EndpointConfig config;
+  private final CheckedEndpoint config;
 
   private final ConfigInUse inUse;
   private final Terminal terminal;
@@ -92,14 +92,14 @@ public final class EndpointProcess implements EndpointObserver {
 
   private volatile int exitCodeOfStop = ExitCode.OK;
 
-  public EndpointProcess(String role, EndpointConfig config, Terminal terminal) {
+  public EndpointProcess(String role, CheckedEndpoint config, Terminal terminal) {
     this(role, config, terminal, null, ClientCertificate.NONE);
   }
 
   /// @param log is started and stopped with the process
   public EndpointProcess(
       String role,
-      EndpointConfig config,
+      CheckedEndpoint config,
       Terminal terminal,
       @Nullable AccessLog log,
       ClientCertificate clientCertificate) {

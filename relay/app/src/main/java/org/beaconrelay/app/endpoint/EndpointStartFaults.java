@@ -30,7 +30,7 @@ public final class EndpointStartFaults {
 
   /// @param listeners of a broker
   /// @return whether it has tested the host, so that the caller should test its own files too
-  public static boolean find(EndpointConfig config, List<Listener> listeners) {
+  public static boolean find(CheckedEndpoint config, List<Listener> listeners) {
     OptionValues values = config.values();
     if (!values.problems().isEmpty()) {
       return false;

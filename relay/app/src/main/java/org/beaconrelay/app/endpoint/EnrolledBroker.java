@@ -38,7 +38,7 @@ public record EnrolledBroker(Broker broker, BrokerMembership membership) impleme
   }
 
   @Override
-  public void renew(EndpointConfig config, boolean isEarly) throws IOException {
+  public void renew(CheckedEndpoint config, boolean isEarly) throws IOException {
     // A long search at a relay that is gone would delay the move to the next one.
     boolean mayMove = hasNextRelay();
     BrokerMembership.Bridge bridge =
@@ -52,7 +52,7 @@ public record EnrolledBroker(Broker broker, BrokerMembership membership) impleme
   }
 
   /// See [Enroller#probe].
-  void probe(EndpointConfig config) throws IOException {
+  void probe(CheckedEndpoint config) throws IOException {
     broker.enroller().probe(config.route(), membership.enrolmentIdentity());
   }
 
@@ -67,7 +67,7 @@ public record EnrolledBroker(Broker broker, BrokerMembership membership) impleme
   }
 
   @Override
-  public void use(EndpointConfig config) throws IOException {
+  public void use(CheckedEndpoint config) throws IOException {
     broker.renew(membership.identity(Instant.now()), config.route());
     membership.setRelayInEffect(RelayDefaults.of(config));
   }

@@ -124,7 +124,7 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   /// Starts to renew the certificate.
   static IdentityKeeper start(
-      EndpointConfig config, KeptIdentity identity, EndpointObserver observer) {
+      CheckedEndpoint config, KeptIdentity identity, EndpointObserver observer) {
     return start(new ConfigInUse(config), identity, observer);
   }
 
@@ -419,14 +419,14 @@ final class IdentityKeeper implements FileWatch.Reader {
         : Objects.requireNonNullElse(e.getMessage(), e.toString());
   }
 
-  private EndpointConfig configWith(EndpointConfig inUse, Map<String, String> relay)
+  private CheckedEndpoint configWith(CheckedEndpoint inUse, Map<String, String> relay)
       throws BadValueException {
     OptionValues values = inUse.values().again();
     RelayDefaults.add(values, relay);
     values.warnings().stream()
         .filter(warning -> !given.warnings().contains(warning)) // else the start has shown it
         .forEach(observer::onProblem);
-    EndpointConfig next =
+    CheckedEndpoint next =
         inUse.withRelaysOf(values, CertificateFiles.authorities(values, EndpointOptions.RELAY_CA));
     if (next == null || !values.problems().isEmpty()) {
       throw new BadValueException(String.join("; ", values.problems().lines()));
@@ -441,8 +441,8 @@ final class IdentityKeeper implements FileWatch.Reader {
     isUnused = false;
   }
 
-  private EndpointConfig use(EndpointConfig inUse) throws BadValueException {
-    EndpointConfig next = configWith(inUse, identity.relay());
+  private CheckedEndpoint use(CheckedEndpoint inUse) throws BadValueException {
+    CheckedEndpoint next = configWith(inUse, identity.relay());
     try {
       identity.use(next);
     } catch (IOException | IllegalArgumentException e) {

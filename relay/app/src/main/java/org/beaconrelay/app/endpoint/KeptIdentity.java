@@ -33,7 +33,7 @@ public interface KeptIdentity {
   ///
   /// @param config the latest one
   /// @param isEarly whether it is wanted regardless of the [#renewalTime]
-  void renew(EndpointConfig config, boolean isEarly) throws IOException;
+  void renew(CheckedEndpoint config, boolean isEarly) throws IOException;
 
   /// The relay options from the bridge that are in use. Any thread.
   Map<String, String> relay();
@@ -44,10 +44,10 @@ public interface KeptIdentity {
   }
 
   /// Switches the endpoint to the latest certificate, and to the relay settings in `config`.
-  void use(EndpointConfig config) throws IOException;
+  void use(CheckedEndpoint config) throws IOException;
 
   /// Adds its own steps to a reload of the relays, behind those of the endpoint. Any thread.
-  default void prepareRelays(EndpointConfig next, Change change) {}
+  default void prepareRelays(CheckedEndpoint next, Change change) {}
 
   /// Any thread; does not block.
   IdentityStatus status();

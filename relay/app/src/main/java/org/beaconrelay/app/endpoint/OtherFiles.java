@@ -10,7 +10,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.endpoint.tls.HostAuthorities;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -33,7 +33,7 @@ final class OtherFiles {
     if (storeCa != null) {
       watches.add(SkippedCas.watch(storeCa, Kind.STORE_CA, given.warnings(), warnings));
     }
-    if (trust instanceof RelayTrust.SystemAuthorities || StoreConfig.usesHostCas(values)) {
+    if (trust instanceof RelayTrust.SystemAuthorities || StoreClients.usesHostCas(values)) {
       HostAuthorities.file()
           .ifPresent(
               file -> watches.add(SkippedCas.watch(file, Kind.OF_HOST, List.of(), warnings)));

@@ -27,7 +27,7 @@ public final class RelayDefaults {
 
   /// Returns the relay options of a bridge that its brokers need too. `--relay-ca` is not included,
   /// because it names a local file.
-  public static Map<String, String> of(EndpointConfig bridge) {
+  public static Map<String, String> of(CheckedEndpoint bridge) {
     return EndpointOptions.passedOn(bridge.values(), bridge.relays());
   }
 

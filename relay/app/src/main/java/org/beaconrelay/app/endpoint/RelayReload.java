@@ -28,7 +28,7 @@ record RelayReload(ConfigInUse config, Endpoint endpoint, @Nullable KeptIdentity
         : change -> config.prepare(change, inUse -> prepare(inUse, next.again(), change));
   }
 
-  private @Nullable EndpointConfig withRelaysOf(EndpointConfig inUse, OptionValues values) {
+  private @Nullable CheckedEndpoint withRelaysOf(CheckedEndpoint inUse, OptionValues values) {
     if (identity != null) {
       RelayDefaults.add(values, identity.relay());
     }
@@ -36,9 +36,9 @@ record RelayReload(ConfigInUse config, Endpoint endpoint, @Nullable KeptIdentity
   }
 
   /// Reads the values again, because a renewal can have brought other options from the bridge.
-  private EndpointConfig prepare(EndpointConfig inUse, OptionValues values, Change change)
+  private CheckedEndpoint prepare(CheckedEndpoint inUse, OptionValues values, Change change)
       throws IOException, InterruptedException {
-    EndpointConfig next = withRelaysOf(inUse, values);
+    CheckedEndpoint next = withRelaysOf(inUse, values);
     if (next == null) {
       throw new IOException("\"relay\": the bridge names no relay, so this broker needs its own");
     }

@@ -8,7 +8,7 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.store.StoreShell;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
@@ -61,7 +61,7 @@ public abstract class IdentityCommand implements Subcommand {
       }
       return runIn(directory, arguments, terminal);
     }
-    KvEngine store = StoreConfig.ofCommand(values);
+    KvEngine store = StoreClients.ofCommand(values);
     Path configured = values.find(EndpointOptions.KEPT_IDENTITY);
     if (hasDirectory || configured != null) {
       values.refuse(StoreOptions.ADDRESS, "cannot be combined with --identity: remove one of them");

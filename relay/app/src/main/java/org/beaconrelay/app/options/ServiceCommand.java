@@ -55,7 +55,7 @@ public abstract class ServiceCommand implements Subcommand {
   /// Reads the configuration.
   ///
   /// @return null or not usable if `values` has problems afterwards
-  protected abstract @Nullable Service configure(OptionValues values);
+  protected abstract @Nullable CheckedRole configure(OptionValues values);
 
   /// The number of event loops, unless the limit on tasks is too low for it.
   protected int wantedEventLoops(OptionValues values) {
@@ -104,7 +104,7 @@ public abstract class ServiceCommand implements Subcommand {
     values.warnOfOverriddenLines();
     fitThreads(values);
     HostNames.prepare(log);
-    Service service = configure(values);
+    CheckedRole service = configure(values);
     Destination records =
         checkOnly || jsonLog == null
             ? null

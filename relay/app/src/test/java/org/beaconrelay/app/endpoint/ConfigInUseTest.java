@@ -26,8 +26,8 @@ final class ConfigInUseTest {
     return Flags.values(BrokerOptions.ALL, "--identity", "folder", "--relay", relay, option, value);
   }
 
-  private static EndpointConfig config(String relay) {
-    return requireNonNull(EndpointConfig.read(values(relay, "--proxy", "off"), Role.BROKER));
+  private static CheckedEndpoint config(String relay) {
+    return requireNonNull(CheckedEndpoint.read(values(relay, "--proxy", "off"), Role.BROKER));
   }
 
   @ParameterizedTest
@@ -59,9 +59,9 @@ final class ConfigInUseTest {
   void otherRelaysKeepTheAuthoritiesThatAreInUse(@TempDir Path folder) throws Exception {
     String pem = CertificateAuthority.create("CA", InstantSource.system()).own().certificatePem();
     Path ca = Files.writeString(folder.resolve("ca.pem"), pem);
-    EndpointConfig inUse =
+    CheckedEndpoint inUse =
         requireNonNull(
-            EndpointConfig.read(values("old:1", "--relay-ca", ca.toString()), Role.BROKER));
+            CheckedEndpoint.read(values("old:1", "--relay-ca", ca.toString()), Role.BROKER));
     Files.writeString(ca, "");
     OptionValues next = values("new:1", "--relay-ca", ca.toString());
     assertThat(requireNonNull(inUse.withRelaysOf(next)).trust()).isEqualTo(inUse.trust());

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.commands.bridge.BridgeConfig;
+import org.beaconrelay.app.commands.bridge.CheckedBridge;
 import org.beaconrelay.app.commands.bridge.MaxTunnels;
-import org.beaconrelay.app.commands.broker.BrokerConfig;
+import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.fixtures.TestPki;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -95,13 +95,13 @@ final class EndpointConfigTest {
     return Flags.values(options, all.toArray(String[]::new));
   }
 
-  private static BridgeConfig parse(OptionValues values) {
-    BridgeConfig config = BridgeConfig.read(values);
+  private static CheckedBridge parse(OptionValues values) {
+    CheckedBridge config = CheckedBridge.read(values);
     assertThat(values.problems().lines()).isEmpty();
     return Objects.requireNonNull(config);
   }
 
-  private BridgeConfig parseBridge(String... flags) {
+  private CheckedBridge parseBridge(String... flags) {
     return parse(bridge(flags));
   }
 
@@ -111,15 +111,15 @@ final class EndpointConfigTest {
     return values.warnings();
   }
 
-  private BrokerConfig parseBroker(String... flags) {
+  private CheckedBroker parseBroker(String... flags) {
     OptionValues values = broker(flags);
-    BrokerConfig config = BrokerConfig.read(values);
+    CheckedBroker config = CheckedBroker.read(values);
     assertThat(values.problems().lines()).isEmpty();
     return Objects.requireNonNull(config);
   }
 
   private static List<String> problemsOf(OptionValues values) {
-    BridgeConfig.read(values);
+    CheckedBridge.read(values);
     assertThat(values.problems().exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     return values.problems().lines();
   }
@@ -139,7 +139,7 @@ final class EndpointConfigTest {
         values(BridgeOptions.ALL, "bridge", "--service", services, "--health-check", check);
     assertThat(parse(values).settings().services())
         .filteredOn(service -> service.health() != null)
-        .extracting(NamedService::offeredName, BridgeConfig::healthUrl)
+        .extracting(NamedService::offeredName, CheckedBridge::healthUrl)
         .containsExactly(tuple(name, url));
     assertThat(values.line()).doesNotContain("?");
   }
@@ -182,7 +182,7 @@ final class EndpointConfigTest {
         "3=v1,web=v2    | 201"
       })
   void eachServiceHasItsOwnProxyHeader(String given, String versions) {
-    BridgeConfig bridge =
+    CheckedBridge bridge =
         parseBridge(
             "--service",
             "web=h:1,db=h:2,h:3",
@@ -206,7 +206,7 @@ final class EndpointConfigTest {
 
   @Test
   void theTestOfOneServiceCanBeOff() {
-    BridgeConfig bridge = parseBridge("--service", "web=h:1,db=h:2", "--service-test", "db=off");
+    CheckedBridge bridge = parseBridge("--service", "web=h:1,db=h:2", "--service-test", "db=off");
     assertThat(bridge.settings().services())
         .extracting(NamedService::isTested)
         .containsExactly(true, false);
@@ -214,18 +214,18 @@ final class EndpointConfigTest {
 
   @Test
   void aServiceCanHaveItsOwnLimit() {
-    BridgeConfig alone = parseBridge("--service", "web=h:1,db=h:2", "--max-connections", "db=20");
+    CheckedBridge alone = parseBridge("--service", "web=h:1,db=h:2", "--max-connections", "db=20");
     assertThat(alone.settings().maxConnections()).isEqualTo(10_000);
     assertThat(alone.serviceLimits()).isEqualTo(Map.of("db", 20));
 
     OptionValues above = bridge("--max-connections", "8200=20, 10");
-    assertThat(requireNonNull(BridgeConfig.read(above)).settings().maxConnections()).isEqualTo(10);
+    assertThat(requireNonNull(CheckedBridge.read(above)).settings().maxConnections()).isEqualTo(10);
     assertThat(above.warnings()).singleElement().asString().contains("8200=20 has no effect");
   }
 
   @Test
   void hasDefaults() {
-    BridgeConfig bridge = parseBridge();
+    CheckedBridge bridge = parseBridge();
     assertThat(bridge.settings().relays()).containsExactly(new HostPort("relay.example.com", 443));
     assertThat(bridge.settings().trust()).isEqualTo(new RelayTrust.SystemAuthorities());
     assertThat(bridge.settings().services().getFirst().address()).hasToString("127.0.0.1:8200");
@@ -234,14 +234,14 @@ final class EndpointConfigTest {
     assertThat(bridge.endpoint().drainTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(warningsOf()).isEmpty();
 
-    BrokerConfig broker = parseBroker();
+    CheckedBroker broker = parseBroker();
     assertThat(broker.settings().waitTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(broker.settings().maxConnections()).isEqualTo(10_000);
   }
 
   @Test
   void takesEveryOption() throws GeneralSecurityException {
-    BridgeConfig bridge =
+    CheckedBridge bridge =
         parseBridge(
             "--relay", "a:1,[::1]:2",
             "--relay-pin", PIN.toUpperCase(Locale.ROOT) + "," + "fe:".repeat(31) + "fe",
@@ -257,7 +257,7 @@ final class EndpointConfigTest {
     assertThat(bridge.settings().maxConnections()).isEqualTo(9);
     assertThat(bridge.endpoint().drainTimeout()).isZero();
 
-    BrokerConfig broker =
+    CheckedBroker broker =
         parseBroker("--relay-ca", file("ca.pem"), "--wait-timeout", "5s", "--listen", "[::1]:9");
     assertThat(broker.settings().trust())
         .isEqualTo(new RelayTrust.Authorities(List.of(ca.own().certificate())));
@@ -312,7 +312,7 @@ final class EndpointConfigTest {
                  + " retention=7d max-log-lines-per-broker=off log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
-    BrokerConfig.read(broker);
+    CheckedBroker.read(broker);
     assertThat(broker.line())
         .contains(" relay-pin=none relay-ca=java relay-tls=on ")
         .endsWith(
@@ -323,20 +323,20 @@ final class EndpointConfigTest {
   @Test
   void comparesTheDescriptorLimitWithTheConnections() {
     OptionValues tooFew = bridge();
-    EndpointConfig.checkDescriptors(tooFew, 512, 64);
+    CheckedEndpoint.checkDescriptors(tooFew, 512, 64);
     assertThat(tooFew.problems().lines())
         .containsExactly(
             "descriptor limit: 64 open files are too few: raise the limit (ulimit -n, LimitNOFILE)"
                 + " to 640");
     OptionValues some = bridge();
-    EndpointConfig.checkDescriptors(some, 1000, 1024);
+    CheckedEndpoint.checkDescriptors(some, 1000, 1024);
     assertThat(some.problems().isEmpty()).isTrue();
     assertThat(some.warnings())
         .containsExactly(
             "max-connections 1000: 1024 open files are enough for 896 connections. Lower it, or"
                 + " raise the limit (ulimit -n, LimitNOFILE) to 1128");
     OptionValues enough = bridge();
-    EndpointConfig.checkDescriptors(enough, 100_000, Integer.MAX_VALUE);
+    CheckedEndpoint.checkDescriptors(enough, 100_000, Integer.MAX_VALUE);
     assertThat(enough.warnings()).isEmpty();
   }
 
@@ -397,12 +397,12 @@ final class EndpointConfigTest {
 
   @Test
   void readsServicesAndListenersWithNames() {
-    BridgeConfig bridge = parseBridge("--service", "vault=127.0.0.1:8200,db=unix:/run/db");
+    CheckedBridge bridge = parseBridge("--service", "vault=127.0.0.1:8200,db=unix:/run/db");
     assertThat(bridge.settings().services())
         .containsExactly(
             new NamedService("vault", new ServiceAddress.Tcp(new HostPort("127.0.0.1", 8200))),
             new NamedService("db", new ServiceAddress.Unix("/run/db")));
-    BrokerConfig broker = parseBroker("--listen", "127.0.0.1:1=vault,unix:/run/db=db");
+    CheckedBroker broker = parseBroker("--listen", "127.0.0.1:1=vault,unix:/run/db=db");
     assertThat(broker.settings().listen())
         .containsExactly(
             new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "vault"),
@@ -423,7 +423,7 @@ final class EndpointConfigTest {
       })
   void refusesAWaitTimeoutThatCannotBeAnnounced(String value, String advice) {
     OptionValues broker = broker("--wait-timeout", value);
-    BrokerConfig.read(broker);
+    CheckedBroker.read(broker);
     assertThat(broker.problems().lines())
         .singleElement()
         .asString()
@@ -444,7 +444,7 @@ final class EndpointConfigTest {
   void servesTwoCasWithOneCertificate() throws Exception {
     Path caKey = Files.writeString(folder.resolve("ca.key"), ca.own().keyPem());
     OpenSsl.run(folder, "x509 -in ca.pem -signkey " + caKey + " -days 99 -out renewed.pem");
-    BridgeConfig bridge =
+    CheckedBridge bridge =
         parseBridge(
             "--ca", file("ca.pem") + "," + file("renewed.pem"),
             "--cert", file("bridge.pem") + "," + file("bridge.pem"),
@@ -500,7 +500,7 @@ final class EndpointConfigTest {
         "is a broker's (clientAuth), not a bridge's (serverAuth); give one that the CA of --ca has"
             + " issued for a bridge");
     OptionValues broker = values(BrokerOptions.ALL, "bridge", "--listen", "127.0.0.1:0");
-    assertThat(BrokerConfig.read(broker)).isNull();
+    assertThat(CheckedBroker.read(broker)).isNull();
     assertThat(broker.problems().lines())
         .last()
         .asString()

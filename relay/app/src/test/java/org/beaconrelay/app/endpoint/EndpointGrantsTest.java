@@ -161,10 +161,10 @@ final class EndpointGrantsTest {
         Pattern.compile("CA\\S+").matcher(options).replaceAll(names -> filesOf(names.group()));
     OptionValues values = values(BridgeOptions.ALL, withFiles);
     return EndpointGrants.ofBridge(
-        requireNonNull(EndpointConfig.read(values, Role.BRIDGE)),
+        requireNonNull(CheckedEndpoint.read(values, Role.BRIDGE)),
         values,
         requireNonNull(values.find(BridgeOptions.SERVICES)),
-        EndpointConfig.isKept(values) ? keptCa : null);
+        CheckedEndpoint.isKept(values) ? keptCa : null);
   }
 
   private static String filesOf(String names) {
@@ -187,7 +187,7 @@ final class EndpointGrantsTest {
     OptionValues values = values(BrokerOptions.ALL, "--identity /a --listen " + listen);
     List<String> services = List.of("vault", "db");
     return EndpointGrants.ofBroker(
-        requireNonNull(EndpointConfig.read(values, Role.BROKER)),
+        requireNonNull(CheckedEndpoint.read(values, Role.BROKER)),
         values,
         requireNonNull(values.find(BrokerOptions.LISTEN)),
         bridgeCa,

@@ -39,7 +39,7 @@ final class IdentityKeeperTest {
     }
 
     @Override
-    public synchronized void renew(EndpointConfig config, boolean isEarly) throws IOException {
+    public synchronized void renew(CheckedEndpoint config, boolean isEarly) throws IOException {
       tries = tries + 1;
       throw new IOException("no answer");
     }
@@ -50,7 +50,7 @@ final class IdentityKeeperTest {
     }
 
     @Override
-    public void use(EndpointConfig config) {}
+    public void use(CheckedEndpoint config) {}
 
     @Override
     public IdentityStatus status() {
@@ -72,7 +72,7 @@ final class IdentityKeeperTest {
         Flags.values(
             BrokerOptions.ALL, "--listen", "127.0.0.1:0", "--identity", "folder", "--relay", "a:1");
     return IdentityKeeper.start(
-        requireNonNull(EndpointConfig.read(values, Role.BROKER)), identity, identity);
+        requireNonNull(CheckedEndpoint.read(values, Role.BROKER)), identity, identity);
   }
 
   @Test
@@ -82,12 +82,12 @@ final class IdentityKeeperTest {
         keep(
             new Overdue() {
               @Override
-              public synchronized void renew(EndpointConfig config, boolean isEarly) {
+              public synchronized void renew(CheckedEndpoint config, boolean isEarly) {
                 tries = 1;
               }
 
               @Override
-              public void use(EndpointConfig config) {
+              public void use(CheckedEndpoint config) {
                 uses.release();
                 throw new IllegalArgumentException("not now");
               }

@@ -18,7 +18,7 @@ import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.store.ClientCertificateConfig;
+import org.beaconrelay.app.store.ClientCertificates;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.base.pki.CertificateAuthority;
 import org.beaconrelay.base.pki.KeyedCertificate;
@@ -112,6 +112,6 @@ final class OtherFilesTest {
   }
 
   private static List<Path> readForEachUse(OptionValues bridge) {
-    return OtherFiles.readForEachUse(bridge, ClientCertificateConfig.read(bridge));
+    return OtherFiles.readForEachUse(bridge, ClientCertificates.read(bridge));
   }
 }

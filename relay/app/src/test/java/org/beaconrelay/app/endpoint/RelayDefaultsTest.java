@@ -35,8 +35,8 @@ final class RelayDefaultsTest {
     return Flags.values(BrokerOptions.ALL, "--listen", "127.0.0.1:0", "--identity", "folder");
   }
 
-  private static EndpointConfig config(OptionValues values, Role role) {
-    return Objects.requireNonNull(EndpointConfig.read(values, role));
+  private static CheckedEndpoint config(OptionValues values, Role role) {
+    return Objects.requireNonNull(CheckedEndpoint.read(values, role));
   }
 
   @Test
@@ -91,7 +91,7 @@ final class RelayDefaultsTest {
   void areCheckedAtEachRenewal() throws Exception {
     OptionValues values = broker();
     RelayDefaults.add(values, Map.of("relay", "a:1"));
-    CompletableFuture<EndpointConfig> used = new CompletableFuture<>();
+    CompletableFuture<CheckedEndpoint> used = new CompletableFuture<>();
     ConcurrentLinkedQueue<String> problems = new ConcurrentLinkedQueue<>();
     IdentityKeeper.start(
         config(values, Role.BROKER),
@@ -107,7 +107,7 @@ final class RelayDefaultsTest {
           }
 
           @Override
-          public void renew(EndpointConfig config, boolean isEarly) {}
+          public void renew(CheckedEndpoint config, boolean isEarly) {}
 
           @Override
           public Map<String, String> relay() {
@@ -115,7 +115,7 @@ final class RelayDefaultsTest {
           }
 
           @Override
-          public void use(EndpointConfig config) {
+          public void use(CheckedEndpoint config) {
             used.complete(config);
           }
         },
@@ -131,7 +131,7 @@ final class RelayDefaultsTest {
             problems.add(problem);
           }
         });
-    EndpointConfig next = used.get(20, TimeUnit.SECONDS);
+    CheckedEndpoint next = used.get(20, TimeUnit.SECONDS);
     assertThat(next.admin()).isEmpty();
     assertThat(next.proxies()).isEmpty();
     assertThat(List.copyOf(problems)).singleElement(as(STRING)).contains("admin, proxy");

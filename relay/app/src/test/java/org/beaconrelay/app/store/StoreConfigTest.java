@@ -199,7 +199,7 @@ final class StoreConfigTest {
     Map<String, String> shell = new HashMap<>(variables);
     shell.putAll(Map.of("VAULT_TOKEN", TOKEN, "VAULT_TLS_SERVER_NAME", "store.test"));
     return Objects.requireNonNull(
-        StoreConfig.ofCommand(
+        StoreClients.ofCommand(
             new OptionValues(
                 BridgeOptions.ALL,
                 Map.of(StoreOptions.ADDRESS, "https://127.0.0.1:" + secure.port),

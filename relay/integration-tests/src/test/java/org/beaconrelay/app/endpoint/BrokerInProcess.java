@@ -7,7 +7,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.beaconrelay.app.commands.broker.BrokerConfig;
+import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A broker that joins with a token as `beacon broker` does, but without a process of its own.
 public final class BrokerInProcess implements EndpointObserver, AutoCloseable {
-  private final BrokerConfig config;
+  private final CheckedBroker config;
   private final BrokerMembership membership;
   private final Broker broker;
   private final Consumer<String> said;
@@ -42,7 +42,7 @@ public final class BrokerInProcess implements EndpointObserver, AutoCloseable {
                 EndpointOptions.PROXY,
                 "off"),
             Map.of());
-    config = Objects.requireNonNull(BrokerConfig.read(values));
+    config = Objects.requireNonNull(CheckedBroker.read(values));
     membership = Objects.requireNonNull(config.membership());
     broker = Broker.startOn(loops.next(), config.settings(), this);
   }

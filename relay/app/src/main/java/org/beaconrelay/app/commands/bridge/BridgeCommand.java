@@ -3,8 +3,8 @@ package org.beaconrelay.app.commands.bridge;
 import java.util.List;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.CheckedRole;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.ServiceCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -29,8 +29,8 @@ public final class BridgeCommand extends ServiceCommand {
   }
 
   @Override
-  protected @Nullable Service configure(OptionValues values) {
+  protected @Nullable CheckedRole configure(OptionValues values) {
     BufferMemory.apply(values);
-    return BridgeConfig.read(values);
+    return CheckedBridge.read(values);
   }
 }

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BridgeServices;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.reload.Reloadable;
 import org.beaconrelay.app.reload.Reloadable.Preparation;
 import org.beaconrelay.app.reload.WithdrawalNotice;
-import org.beaconrelay.app.store.ClientCertificateConfig;
+import org.beaconrelay.app.store.ClientCertificates;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.base.threads.Change;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** confined to one.
 final class BridgeReload {
   private final Bridge bridge;
-  private final BridgeConfig config;
+  private final CheckedBridge config;
   private final Change.FollowUp publisher;
   private final Terminal terminal;
   private ClientCertificate clientCertificate;
 
   /// @param publisher runs when the bridge has its new services
-  BridgeReload(Bridge bridge, BridgeConfig config, Change.FollowUp publisher, Terminal terminal) {
+  BridgeReload(Bridge bridge, CheckedBridge config, Change.FollowUp publisher, Terminal terminal) {
     this.bridge = bridge;
     this.config = config;
     this.publisher = publisher;
@@ -74,7 +74,7 @@ final class BridgeReload {
   }
 
   private Preparation nextServices(OptionValues next) {
-    ClientCertificate own = ClientCertificateConfig.readAgain(next, clientCertificate);
+    ClientCertificate own = ClientCertificates.readAgain(next, clientCertificate);
     List<NamedService> services = readServices(next, own);
     if (services == null) {
       return Preparation.NONE;
@@ -96,7 +96,7 @@ final class BridgeReload {
   }
 
   private Preparation nextLimits(OptionValues next) {
-    int common = EndpointConfig.readMaxConnections(next, config.endpoint().role());
+    int common = CheckedEndpoint.readMaxConnections(next, config.endpoint().role());
     List<NamedService> services = BridgeServices.read(next.again()); // the other part reports
     Map<String, Integer> ofServices = BridgeServices.limits(next, services);
     if (services == null) {

@@ -3,7 +3,7 @@ package org.beaconrelay.app.commands.bridge;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointStartFaults;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.NeededDirectories;
@@ -15,7 +15,7 @@ import org.beaconrelay.identity.directory.BridgeFolder;
 final class BridgeStartFaults {
   private BridgeStartFaults() {}
 
-  static void find(EndpointConfig config) {
+  static void find(CheckedEndpoint config) {
     if (!EndpointStartFaults.find(config, List.of())) {
       return;
     }

@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.KeptIdentity;
 import org.beaconrelay.base.pki.Validity;
 import org.beaconrelay.base.threads.Change;
@@ -47,7 +47,7 @@ final class InvitingBridge implements KeptIdentity {
   }
 
   @Override
-  public void renew(EndpointConfig config, boolean isEarly) {
+  public void renew(CheckedEndpoint config, boolean isEarly) {
     identity = issuer.newBridgeIdentity(lifetime);
   }
 
@@ -57,12 +57,12 @@ final class InvitingBridge implements KeptIdentity {
   }
 
   @Override
-  public void use(EndpointConfig config) throws IOException {
+  public void use(CheckedEndpoint config) throws IOException {
     bridge.renew(identity, config.trust());
   }
 
   @Override
-  public void prepareRelays(EndpointConfig next, Change change) {
+  public void prepareRelays(CheckedEndpoint next, Change change) {
     publisher.prepare(next, change);
   }
 

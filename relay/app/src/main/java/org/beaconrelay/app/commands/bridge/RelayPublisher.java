@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.RelayDefaults;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.base.net.HostPort;
@@ -39,7 +39,7 @@ final class RelayPublisher {
   /// The options that the bridge uses.
   ///
   /// @param tried ends when all its relays have connected, and there was a try to save them
-  private record InUse(EndpointConfig config, CountDownLatch tried) {}
+  private record InUse(CheckedEndpoint config, CountDownLatch tried) {}
 
   private final BridgeIdentity identity;
   private final Consumer<IOException> onFailure;
@@ -49,7 +49,7 @@ final class RelayPublisher {
   private volatile InUse inUse;
 
   /// The options that the following fields are about.
-  private EndpointConfig config;
+  private CheckedEndpoint config;
 
   /// The relays to which this process has ever connected with these options.
   private final Set<String> connected = new HashSet<>();
@@ -63,7 +63,7 @@ final class RelayPublisher {
 
   RelayPublisher(
       BridgeIdentity identity,
-      EndpointConfig config,
+      CheckedEndpoint config,
       Consumer<IOException> onFailure,
       Consumer<String> onWarning) {
     this.identity = identity;
@@ -109,7 +109,7 @@ final class RelayPublisher {
   }
 
   /// Makes a reload publish other options, so that an invitation after it has them. Any thread.
-  void prepare(EndpointConfig next, Change change) {
+  void prepare(CheckedEndpoint next, Change change) {
     CountDownLatch tried = new CountDownLatch(1);
     change.onCommit(
         () -> {
@@ -120,7 +120,7 @@ final class RelayPublisher {
   }
 
   /// Begins again as after a restart, if the options have changed.
-  void use(EndpointConfig next) {
+  void use(CheckedEndpoint next) {
     if (!next.equals(config)) {
       config = next;
       connected.clear();

@@ -3,8 +3,8 @@ package org.beaconrelay.app.commands.broker;
 import java.util.List;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CheckedRole;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.ServiceCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -28,8 +28,8 @@ public final class BrokerCommand extends ServiceCommand {
   }
 
   @Override
-  protected @Nullable Service configure(OptionValues values) {
+  protected @Nullable CheckedRole configure(OptionValues values) {
     BufferMemory.apply(values);
-    return BrokerConfig.read(values);
+    return CheckedBroker.read(values);
   }
 }

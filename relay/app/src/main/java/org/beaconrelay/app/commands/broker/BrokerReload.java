@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointStartFaults;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.OptionValues;
@@ -23,7 +23,7 @@ import org.beaconrelay.endpoint.net.ErrorText;
 /// The parts of a broker that a reload changes: its limit and its listeners.
 ///
 /// @param config that of the start
-record BrokerReload(Broker broker, EndpointConfig config, Terminal terminal) {
+record BrokerReload(Broker broker, CheckedEndpoint config, Terminal terminal) {
   /// How long a reload looks for a bridge with a new service.
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
@@ -36,13 +36,13 @@ record BrokerReload(Broker broker, EndpointConfig config, Terminal terminal) {
   }
 
   private Preparation readLimit(OptionValues next) {
-    int maxConnections = EndpointConfig.readMaxConnections(next, config.role());
+    int maxConnections = CheckedEndpoint.readMaxConnections(next, config.role());
     return change -> change.onCommit(() -> broker.setMaxConnections(maxConnections));
   }
 
   private Preparation readListeners(OptionValues next) {
     List<Listener> listeners = next.find(BrokerOptions.LISTEN);
-    SocketAccess access = BrokerConfig.readSocketAccess(next);
+    SocketAccess access = CheckedBroker.readSocketAccess(next);
     if (listeners == null) {
       return Preparation.NONE;
     }

@@ -5,7 +5,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointStartFaults;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
@@ -20,7 +20,7 @@ import org.beaconrelay.endpoint.broker.SocketGroupException;
 final class BrokerStartFaults {
   private BrokerStartFaults() {}
 
-  static void find(EndpointConfig config, List<Listener> listeners, SocketAccess access) {
+  static void find(CheckedEndpoint config, List<Listener> listeners, SocketAccess access) {
     if (!EndpointStartFaults.find(config, listeners)) {
       return;
     }

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.beaconrelay.app.commands.broker.BrokerConfig;
+import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionFlags;
@@ -160,7 +160,7 @@ public final class CheckCommand implements Subcommand {
     values.warnings().stream()
         .filter(
             warning ->
-                !warning.equals(BrokerConfig.ONLY_IN_MEMORY)) // harmful advice if it was used
+                !warning.equals(CheckedBroker.ONLY_IN_MEMORY)) // harmful advice if it was used
         .forEach(warning -> lines.add(line(Status.WARN, warning)));
     if (lines.isEmpty()) {
       lines.add(line(Status.OK, "valid"));

@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.commands.bridge.BridgeConfig;
-import org.beaconrelay.app.commands.broker.BrokerConfig;
+import org.beaconrelay.app.commands.bridge.CheckedBridge;
+import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -119,7 +119,7 @@ final class CheckConfig {
     boolean hasListeners = values.isGiven(BrokerOptions.LISTEN);
     // A broker needs the option. The check listens nowhere.
     values.addDefaults(Map.of(BrokerOptions.LISTEN.key(), "127.0.0.1:0"), "check");
-    BrokerConfig config = BrokerConfig.read(values);
+    CheckedBroker config = CheckedBroker.read(values);
     if (config == null) {
       return null;
     }
@@ -146,7 +146,7 @@ final class CheckConfig {
   }
 
   private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {
-    BridgeConfig config = BridgeConfig.read(values);
+    CheckedBridge config = CheckedBridge.read(values);
     if (config == null) {
       return null;
     }
@@ -171,7 +171,7 @@ final class CheckConfig {
         ProcessCheck.of(config.endpoint()),
         AnswerCheck.ofBridge(services),
         services.stream()
-            .filter(service -> isAt(BridgeConfig.healthUrl(service), service))
+            .filter(service -> isAt(CheckedBridge.healthUrl(service), service))
             .map(service -> BridgeCheck.nameOf(service, services))
             .collect(Collectors.toSet()));
   }
@@ -182,7 +182,7 @@ final class CheckConfig {
         && Urls.server(url).toString().equalsIgnoreCase(target.toString());
   }
 
-  private static BridgeCheck.Hashes hashesOf(BridgeConfig config, OptionValues values) {
+  private static BridgeCheck.Hashes hashesOf(CheckedBridge config, OptionValues values) {
     VersionedEntries store = config.store();
     Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
     Duration timeout = values.get(CheckOptions.TIMEOUT);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.admin.api.EndpointStatusJson;
 import org.beaconrelay.app.admin.client.AdminClient;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.threads.Waits;
@@ -41,7 +41,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   }
 
   /// @return null if it has no admin port, or one that the kernel chooses
-  static @Nullable ProcessCheck of(EndpointConfig config) {
+  static @Nullable ProcessCheck of(CheckedEndpoint config) {
     return config
         .admin()
         .filter(address -> address.getPort() != 0)

@@ -17,7 +17,7 @@ import org.beaconrelay.server.settings.RelaySettings;
 /// [Option.Data#ADDS_DATA] needs no code here.
 ///
 /// @param inUse the values after the last reload
-record DisclosedConfig(RelayConfig config, Supplier<OptionValues> inUse) implements ConfigFacts {
+record DisclosedConfig(CheckedRelay config, Supplier<OptionValues> inUse) implements ConfigFacts {
   @Override
   public SequencedMap<String, String> options() {
     OptionValues values = inUse.get();
@@ -55,7 +55,7 @@ record DisclosedConfig(RelayConfig config, Supplier<OptionValues> inUse) impleme
     if (own != null) {
       certificates.put(RelayOptions.TLS.key(), own.certificate().chain());
     }
-    ClusterConfig cluster = config.cluster();
+    CheckedCluster cluster = config.cluster();
     if (cluster != null) {
       certificates.put(ClusterOptions.CERT.key(), List.of(cluster.identity().certificate()));
       certificates.put(ClusterOptions.CA.key(), cluster.identity().get().authorities());

@@ -17,7 +17,7 @@ final class HostWarnings {
   private HostWarnings() {}
 
   /// Does not suggest more links or pipes to an operator who has set a number.
-  static List<String> of(RelayConfig config, KernelLimits kernel) {
+  static List<String> of(CheckedRelay config, KernelLimits kernel) {
     RelaySettings settings = config.settings();
     HostLimits limits = config.host().limits();
     long heapBytes = config.host().heapBytes();

@@ -3,9 +3,9 @@ package org.beaconrelay.app.commands.relay;
 import java.util.List;
 import java.util.Objects;
 import org.beaconrelay.app.commands.doctor.Host;
+import org.beaconrelay.app.options.CheckedRole;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.ServiceCommand;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
@@ -28,8 +28,8 @@ public final class RelayCommand extends ServiceCommand {
   }
 
   @Override
-  protected Service configure(OptionValues values) {
-    RelayConfig config = RelayConfigReader.read(values, Host.read());
+  protected CheckedRole configure(OptionValues values) {
+    CheckedRelay config = RelayHostCheck.read(values, Host.read());
     if (values.problems().isEmpty()) {
       RelayStartFaults.find(config);
     }

@@ -56,7 +56,7 @@ public final class RelayProcess {
   /// How long a stopping process waits for the connection log on a slow disk.
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
 
-  private final RelayConfig config;
+  private final CheckedRelay config;
   private final RelaySettings settings;
   private final EventLoops loops;
   private final Terminal terminal;
@@ -68,7 +68,7 @@ public final class RelayProcess {
   private @Nullable AdminPort adminPort;
   private volatile @Nullable TakeOverListener takeOverListener;
 
-  RelayProcess(RelayConfig config, EventLoops loops, Terminal terminal) {
+  RelayProcess(CheckedRelay config, EventLoops loops, Terminal terminal) {
     this.config = config;
     this.loops = loops;
     this.settings = config.settings();
@@ -216,7 +216,7 @@ public final class RelayProcess {
     return relay;
   }
 
-  private static ServerSocket listen(ClusterConfig config) throws IOException {
+  private static ServerSocket listen(CheckedCluster config) throws IOException {
     InetSocketAddress address = config.settings().listen();
     try {
       return Cluster.listen(address);

@@ -15,12 +15,12 @@ final class RelayStartFaults {
   private RelayStartFaults() {}
 
   /// Adds them to the problems of the configuration.
-  static void find(RelayConfig config) {
+  static void find(CheckedRelay config) {
     OptionValues values = config.values();
     OwnSockets sockets = new OwnSockets(values);
     config.settings().listen().addresses().forEach(each -> sockets.add(RelayOptions.LISTEN, each));
     config.admin().ifPresent(admin -> sockets.addDual(RelayOptions.ADMIN, admin));
-    ClusterConfig cluster = config.cluster();
+    CheckedCluster cluster = config.cluster();
     if (cluster != null) {
       sockets.addDual(ClusterOptions.LISTEN, cluster.settings().listen());
       sockets.addDual(ClusterOptions.LISTEN, cluster.hops());

@@ -33,7 +33,8 @@ final class Removals {
   }
 
   /// Runs until the process ends.
-  static void start(RelayConfig config, Relay relay, @Nullable Cluster cluster, Terminal terminal) {
+  static void start(
+      CheckedRelay config, Relay relay, @Nullable Cluster cluster, Terminal terminal) {
     HashList hashes = config.hashes();
     if (hashes == null && cluster == null && config.values().configFile() == null) {
       return;

@@ -16,8 +16,8 @@ import org.beaconrelay.app.options.BridgeServices;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.options.TeamFields;
-import org.beaconrelay.app.store.ClientCertificateConfig;
-import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.ClientCertificates;
+import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
@@ -128,7 +128,7 @@ public final class SetupCommand implements Subcommand {
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
     OptionValues values = StoreFlags.read(arguments, terminal);
-    KvEngine store = StoreConfig.ofCommand(values);
+    KvEngine store = StoreClients.ofCommand(values);
     if (!team.isEmpty() && !values.isGiven(StoreOptions.ADDRESS)) {
       values
           .problems()
@@ -158,7 +158,7 @@ public final class SetupCommand implements Subcommand {
       GitIgnore.add(out, "*.key");
       NewFiles.write(out, files);
       report(setup, store != null, terminal);
-      if (ClientCertificateConfig.isGiven(values)) {
+      if (ClientCertificates.isGiven(values)) {
         terminal.inform(
             "your client certificate was not copied. If the store requires one, give each bridge"
                 + " its own, and remove the # from the two lines for it in bridge.conf");
@@ -202,7 +202,7 @@ public final class SetupCommand implements Subcommand {
     } else {
       lines.add("identity=/var/lib/beacon-bridge");
     }
-    if (ClientCertificateConfig.isGiven(values)) { // the operator's key stays on this host
+    if (ClientCertificates.isGiven(values)) { // the operator's key stays on this host
       lines.add("#store-client-cert=/etc/beacon/store-client.pem");
       lines.add("#store-client-key=/etc/beacon/store-client.key");
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionValues;
@@ -40,13 +40,13 @@ final class RelayPublisherTest {
     return BridgeFolder.openOrCreate(directory, clock);
   }
 
-  private static EndpointConfig config(String relays, String... pins) {
+  private static CheckedEndpoint config(String relays, String... pins) {
     List<String> flags = new ArrayList<>(List.of("--relay", relays, "--identity", "x"));
     if (pins.length > 0) {
       flags.addAll(List.of("--relay-pin", String.join(",", pins)));
     }
     OptionValues values = Flags.values(BridgeOptions.ALL, flags.toArray(String[]::new));
-    return Objects.requireNonNull(EndpointConfig.read(values, Role.BRIDGE));
+    return Objects.requireNonNull(CheckedEndpoint.read(values, Role.BRIDGE));
   }
 
   private RelayPublisher start(String relays, String... pins) throws Exception {

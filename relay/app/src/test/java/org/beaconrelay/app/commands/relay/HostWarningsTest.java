@@ -24,7 +24,7 @@ final class HostWarningsTest {
     OptionValues values = Flags.values(RelayOptions.ALL, flags);
     Long acceptQueue = somaxconn == null ? null : Long.valueOf(somaxconn);
     return HostWarnings.of(
-        RelayConfigReader.read(values, host),
+        RelayHostCheck.read(values, host),
         new KernelLimits(acceptQueue, null, null, epollWatches, trackedConnections, null, 4096));
   }
 

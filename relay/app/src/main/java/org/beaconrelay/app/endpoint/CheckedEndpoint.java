@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The configuration that a bridge and a broker have in common.
 ///
 /// @param identities one for each bridge CA; none if the identity has no certificate files
-public record EndpointConfig(
+public record CheckedEndpoint(
     List<HostPort> relays,
     Map<HostPort, HttpProxy> proxies,
     RelayTrust trust,
@@ -43,7 +43,7 @@ public record EndpointConfig(
   private static final int OTHER_DESCRIPTORS = 128;
 
   /// @return null if there are problems
-  public static @Nullable EndpointConfig read(OptionValues values, Role role) {
+  public static @Nullable CheckedEndpoint read(OptionValues values, Role role) {
     List<HostPort> relays = values.find(EndpointOptions.RELAYS);
     Map<HostPort, HttpProxy> proxies = RelayProxies.of(relays == null ? List.of() : relays, values);
     RelayTrust trust =
@@ -56,7 +56,7 @@ public record EndpointConfig(
     Duration drainTimeout = values.get(EndpointOptions.DRAIN_TIMEOUT);
     return relays == null || identities == null
         ? null
-        : new EndpointConfig(
+        : new CheckedEndpoint(
             relays,
             proxies,
             trust,
@@ -142,19 +142,19 @@ public record EndpointConfig(
   /// The same with the relays and pins of other values. It reads no file.
   ///
   /// @return null if there are problems
-  @Nullable EndpointConfig withRelaysOf(OptionValues next) {
+  @Nullable CheckedEndpoint withRelaysOf(OptionValues next) {
     return withRelaysOf(
         next, trust instanceof RelayTrust.Authorities inUse ? inUse.certificates() : null);
   }
 
   /// @param authorities those of `--relay-ca`
-  @Nullable EndpointConfig withRelaysOf(
+  @Nullable CheckedEndpoint withRelaysOf(
       OptionValues next, @Nullable List<X509Certificate> authorities) {
     List<HostPort> others = next.find(EndpointOptions.RELAYS);
     RelayTrust nextTrust = trust(next, authorities);
     return others == null
         ? null
-        : new EndpointConfig(
+        : new CheckedEndpoint(
             others,
             RelayProxies.of(others, next),
             nextTrust,

@@ -3,7 +3,7 @@ package org.beaconrelay.app.options;
 import org.beaconrelay.app.terminal.Terminal;
 
 /// A relay, a bridge or a broker with a valid configuration.
-public interface Service {
+public interface CheckedRole {
   /// Runs until SIGTERM or SIGINT, which end the process.
   ///
   /// @param configLine every value in effect

@@ -23,7 +23,7 @@ import org.beaconrelay.identity.store.StoreTls;
 import org.jspecify.annotations.Nullable;
 
 /// The reader of the [StoreOptions]. It creates a client, but does not connect to the store.
-public final class StoreConfig {
+public final class StoreClients {
   /// Short, because a bridge retries by itself.
   private static final Duration BRIDGE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -35,7 +35,7 @@ public final class StoreConfig {
   private static final String NO_LOGIN =
       "needs a login: add --store-token-file, or --store-role and --store-jwt-file";
 
-  private StoreConfig() {}
+  private StoreClients() {}
 
   /// @return null if no store is given, or there are problems
   public static @Nullable KvEngine ofBridge(OptionValues values, ClientCertificate own) {
@@ -53,7 +53,7 @@ public final class StoreConfig {
     if (!hasStore(values)) {
       return null;
     }
-    ClientCertificate own = ClientCertificateConfig.read(values);
+    ClientCertificate own = ClientCertificates.read(values);
     if (hasLogin(values)) {
       return engine(values, method(values), own, COMMAND_TIMEOUT);
     }
@@ -77,7 +77,7 @@ public final class StoreConfig {
     values.show(StoreOptions.CA, "host"); // until a file is read
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       for (Option<?> option : StoreOptions.options()) {
-        if (!ClientCertificateConfig.OPTIONS.contains(option)) { // a health check uses them too
+        if (!ClientCertificates.OPTIONS.contains(option)) { // a health check uses them too
           values.refuse(option, "has no effect without --identity-store");
         }
       }

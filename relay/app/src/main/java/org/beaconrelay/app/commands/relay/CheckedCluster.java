@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// The configuration of a relay that has replicas.
 ///
 /// @param identity the certificates of the settings
-record ClusterConfig(ClusterSettings settings, ClusterIdentity identity) {
+record CheckedCluster(ClusterSettings settings, ClusterIdentity identity) {
 
   /// @return null if the relay has no replicas, or there are problems
-  static @Nullable ClusterConfig read(OptionValues values, boolean requireProof) {
+  static @Nullable CheckedCluster read(OptionValues values, boolean requireProof) {
     InetSocketAddress listen = values.get(ClusterOptions.LISTEN).orElse(null);
     if (listen == null) {
       for (Option<?> option :
@@ -44,7 +44,7 @@ record ClusterConfig(ClusterSettings settings, ClusterIdentity identity) {
     ClusterIdentity identity = identity(values);
     return members == null || identity == null
         ? null
-        : new ClusterConfig(
+        : new CheckedCluster(
             new ClusterSettings(listen, members, HostNames::lookUpOrLast, identity, requireProof),
             identity);
   }

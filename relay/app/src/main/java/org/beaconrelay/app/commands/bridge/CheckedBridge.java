@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointGrants;
 import org.beaconrelay.app.endpoint.EndpointProcess;
 import org.beaconrelay.app.endpoint.KeptIdentity;
@@ -15,13 +15,13 @@ import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BridgeServices;
+import org.beaconrelay.app.options.CheckedRole;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.LogOptions;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.store.ClientCertificateConfig;
-import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.ClientCertificates;
+import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.takeover.TakeOver;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
@@ -48,18 +48,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param serviceLimits the `--max-connections` of single services
 /// @param store null unless its identity is in a secret store
-public record BridgeConfig(
-    EndpointConfig endpoint,
+public record CheckedBridge(
+    CheckedEndpoint endpoint,
     Bridge.Settings settings,
     Map<String, Integer> serviceLimits,
     ClientCertificate clientCertificate,
     @Nullable KvEngine store,
     LogSettings log)
-    implements Service {
+    implements CheckedRole {
   /// @return null if there are problems
-  public static @Nullable BridgeConfig read(OptionValues values) {
-    EndpointConfig endpoint = EndpointConfig.read(values, Role.BRIDGE);
-    ClientCertificate clientCertificate = ClientCertificateConfig.read(values);
+  public static @Nullable CheckedBridge read(OptionValues values) {
+    CheckedEndpoint endpoint = CheckedEndpoint.read(values, Role.BRIDGE);
+    ClientCertificate clientCertificate = ClientCertificates.read(values);
     List<NamedService> services = BridgeReload.readServices(values, clientCertificate);
     Map<String, Integer> serviceLimits = BridgeServices.limits(values, services);
     int pool = values.get(BridgeOptions.POOL);
@@ -68,7 +68,7 @@ public record BridgeConfig(
         values.get(
             BridgeOptions.MAX_TUNNELS_PER_BROKER, Bridge.defaultMaxTunnelsPerBroker(tunnels));
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
-    KvEngine store = StoreConfig.ofBridge(values, clientCertificate);
+    KvEngine store = StoreClients.ofBridge(values, clientCertificate);
     values.get(StoreOptions.MAX_AGE);
     if (values.isGiven(StoreOptions.ADDRESS)) {
       values.refuse(
@@ -82,7 +82,7 @@ public record BridgeConfig(
       return null;
     }
     BridgeStartFaults.find(endpoint);
-    return new BridgeConfig(
+    return new CheckedBridge(
         endpoint,
         new Bridge.Settings(
             endpoint.relays(),

@@ -4,9 +4,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.beaconrelay.app.commands.doctor.Host;
 import org.beaconrelay.app.log.LogSettings;
+import org.beaconrelay.app.options.CheckedRole;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.server.Relay;
@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
 /// @param transportReason why the relay uses this transport
 /// @param host the host that defaults depend on
 /// @param values what the configuration was made from
-public record RelayConfig(
+public record CheckedRelay(
     RelaySettings settings,
     RelayTls tls,
     @Nullable HashList hashes,
     Optional<InetSocketAddress> admin,
     LogSettings log,
-    @Nullable ClusterConfig cluster,
+    @Nullable CheckedCluster cluster,
     String transportReason,
     Host host,
     OptionValues values)
-    implements Service {
+    implements CheckedRole {
 
   @Override
   public int run(String configLine, Terminal terminal) {
@@ -52,7 +52,7 @@ public record RelayConfig(
       }
       terminal.warn(why + ". The relay uses epoll instead");
       values.show(RelayOptions.TRANSPORT, Transport.EPOLL.label());
-      return new RelayConfig(
+      return new CheckedRelay(
               settings.withTransport(Transport.EPOLL),
               tls,
               hashes,

@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.app.endpoint.EndpointConfig;
+import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointGrants;
 import org.beaconrelay.app.endpoint.EndpointProcess;
 import org.beaconrelay.app.endpoint.EnrolledBroker;
 import org.beaconrelay.app.endpoint.RelayDefaults;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.CertificateFiles;
+import org.beaconrelay.app.options.CheckedRole;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.base.files.IoProblems;
@@ -38,18 +38,18 @@ import org.jspecify.annotations.Nullable;
 /// The configuration of a broker.
 ///
 /// @param membership null if the broker has certificate files
-public record BrokerConfig(
-    EndpointConfig endpoint, Broker.Settings settings, @Nullable BrokerMembership membership)
-    implements Service {
+public record CheckedBroker(
+    CheckedEndpoint endpoint, Broker.Settings settings, @Nullable BrokerMembership membership)
+    implements CheckedRole {
   public static final String ONLY_IN_MEMORY =
       "the certificate is only in memory, and this invitation works once: after a restart,"
           + " this broker needs a new one. Add --identity DIR, or use a reusable invitation";
 
   /// @return null if there are problems
-  public static @Nullable BrokerConfig read(OptionValues values) {
+  public static @Nullable CheckedBroker read(OptionValues values) {
     List<Listener> listen = values.find(BrokerOptions.LISTEN);
     Duration waitTimeout = values.get(BrokerOptions.WAIT_TIMEOUT);
-    boolean isInvited = EndpointConfig.isKept(values);
+    boolean isInvited = CheckedEndpoint.isKept(values);
     BrokerMembership membership = isInvited ? membership(values) : null;
     if (isInvited && membership == null) {
       return null;
@@ -58,13 +58,13 @@ public record BrokerConfig(
     if (membership != null) {
       RelayDefaults.add(values, membership.relay());
     }
-    EndpointConfig endpoint = EndpointConfig.read(values, Role.BROKER);
+    CheckedEndpoint endpoint = CheckedEndpoint.read(values, Role.BROKER);
     if (endpoint == null || listen == null) {
       return null;
     }
     SocketAccess access = readSocketAccess(values);
     BrokerStartFaults.find(endpoint, listen, access);
-    return new BrokerConfig(
+    return new CheckedBroker(
         endpoint,
         new Broker.Settings(
             endpoint.relays(),

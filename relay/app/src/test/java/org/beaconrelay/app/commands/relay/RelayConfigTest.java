@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RelayConfigReaderTest {
+final class RelayConfigTest {
   private static final HostLimits LIMITS = new HostLimits(20_000, 1 << 20, 16_384, false, 8L << 30);
   private static final long HEAP_BYTES = 192L << 20;
 
@@ -50,18 +50,18 @@ final class RelayConfigReaderTest {
   private Problems problems = new Problems();
 
   /// Reads `--option value` pairs, behind `--tls off`.
-  private RelayConfig read(String... flags) {
+  private CheckedRelay read(String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
     if (!all.contains("--tls")) {
       all.addAll(0, List.of("--tls", "off"));
     }
     OptionValues values = Flags.values(RelayOptions.ALL, all.toArray(String[]::new));
     problems = values.problems();
-    return RelayConfigReader.read(values, host);
+    return RelayHostCheck.read(values, host);
   }
 
-  private RelayConfig parse(String... flags) {
-    RelayConfig config = read(flags);
+  private CheckedRelay parse(String... flags) {
+    CheckedRelay config = read(flags);
     assertThat(problems.lines()).isEmpty();
     return config;
   }
@@ -144,7 +144,7 @@ final class RelayConfigReaderTest {
 
   @Test
   void takesEveryOption() {
-    RelayConfig config =
+    CheckedRelay config =
         parse(
             "--listen", "127.0.0.1:0,[::1]:8443",
             "--require-proof", "off",
@@ -323,7 +323,7 @@ final class RelayConfigReaderTest {
 
   @Test
   void hasOuterTlsByDefault() {
-    RelayConfig config = RelayConfigReader.read(Flags.values(RelayOptions.ALL), host);
+    CheckedRelay config = RelayHostCheck.read(Flags.values(RelayOptions.ALL), host);
     assertThat(config.settings().listen().outerTls()).isNotNull().isSameAs(config.tls().identity());
     assertThat(config.values().line())
         .contains(" tls=self-signed tls-cert=none tls-key=none identity=none ");
@@ -436,7 +436,7 @@ final class RelayConfigReaderTest {
   void takesAListOfInfoHashes(@TempDir Path folder) throws IOException {
     InfoHash listed = InfoHashes.random();
     Path list = Files.writeString(folder.resolve("hashes"), listed.toHex() + "\n");
-    RelayConfig config = parse("--allow-hash-file", list.toString());
+    CheckedRelay config = parse("--allow-hash-file", list.toString());
     assertThat(config.settings().access().allowedHashes())
         .isSameAs(config.hashes())
         .satisfies(hashes -> assertThat(hashes.contains(listed)).isTrue());
@@ -526,7 +526,7 @@ final class RelayConfigReaderTest {
   @Test
   void warnsOfMoreLinksThanTheHeapHasRoomFor() {
     host = new Host(LIMITS, 16L << 20, 4, true, () -> null);
-    RelayConfig config = parse("--max-links", "10000");
+    CheckedRelay config = parse("--max-links", "10000");
     assertThat(config.settings().limits().maxLinks()).isEqualTo(10_000);
     assertThat(config.values().warnings())
         .containsExactly(

@@ -20,11 +20,11 @@ import org.beaconrelay.identity.store.Credential;
 
 /// The reader of the client certificate for the store and for health checks: from options, or else
 /// from the variables of `bao` and `vault`.
-public final class ClientCertificateConfig {
+public final class ClientCertificates {
   static final List<Option<Path>> OPTIONS =
       List.of(StoreOptions.CLIENT_CERT, StoreOptions.CLIENT_KEY);
 
-  private ClientCertificateConfig() {}
+  private ClientCertificates() {}
 
   public static ClientCertificate read(OptionValues values) {
     if (!hasTlsServer(values.again())) {

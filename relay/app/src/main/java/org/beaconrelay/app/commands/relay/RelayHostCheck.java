@@ -20,24 +20,24 @@ import org.beaconrelay.server.settings.TimeoutSettings;
 import org.beaconrelay.server.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// The reader that makes a [RelayConfig] from the values of the options.
-final class RelayConfigReader {
+/// The reader that makes a [CheckedRelay] from the values of the options.
+final class RelayHostCheck {
   private static final long MIN_BUDGET_BYTES_PER_LOOP = 65_536;
 
   private final OptionValues values;
   private final Host host;
 
-  private RelayConfigReader(OptionValues values, Host host) {
+  private RelayHostCheck(OptionValues values, Host host) {
     this.values = values;
     this.host = host;
   }
 
   /// @return usable only if `values` has no problems afterwards
-  static RelayConfig read(OptionValues values, Host host) {
-    return new RelayConfigReader(values, host).read();
+  static CheckedRelay read(OptionValues values, Host host) {
+    return new RelayHostCheck(values, host).read();
   }
 
-  private RelayConfig read() {
+  private CheckedRelay read() {
     List<InetSocketAddress> addresses =
         values.get(RelayOptions.LISTEN, ListenAddresses.everywhere(host.ipv6()));
     RelayTls tls = RelayTls.read(values);
@@ -51,8 +51,8 @@ final class RelayConfigReader {
     TimeoutSettings timeouts = timeouts();
     HashList hashes = hashes(timeouts.removal());
     boolean requireProof = values.get(RelayOptions.REQUIRE_PROOF);
-    ClusterConfig cluster = ClusterConfig.read(values, requireProof);
-    return new RelayConfig(
+    CheckedCluster cluster = CheckedCluster.read(values, requireProof);
+    return new CheckedRelay(
         new RelaySettings(
             new ListenSettings(addresses, tls.identity(), requireProof),
             rules.access(hashes),
