@@ -112,7 +112,7 @@ final class ArchitectureTest {
           app.commands.relay: app.reload app.commands.doctor app.takeover app.admin.. app.supervisor app.options app.log \
             app.values app.version cluster server.. endpoint.tls
           app.commands.bridge: app.reload app.endpoint app.takeover app.store app.options app.log \
-            app.values identity.. endpoint.. server
+            app.values identity.. endpoint.. machines.bridge server
           app.commands.broker: app.reload app.endpoint app.takeover app.options app.values identity.. endpoint..
           app.commands.check: app.commands.bridge app.commands.broker app.endpoint app.admin.client app.admin.api \
             app.admin.metrics app.options app.values app.version identity.. endpoint.. machines client server
@@ -123,7 +123,7 @@ final class ArchitectureTest {
           app.commands.report: app.log app.values server.link server.teams
           app.commands.doctor: app.values cluster server server.settings server.transport server.linux
           app.commands.prove: app.values client
-          app.commands.demo: app.commands.prove app.log endpoint.. httpserver
+          app.commands.demo: app.commands.prove app.log endpoint.. machines.bridge httpserver
           app.endpoint: app.reload app.takeover app.admin.. app.supervisor app.store app.options app.log app.values \
             app.version identity.. endpoint.. machines server server.settings
           app.identity: app.store app.options app.values identity..

@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.testing.Patience;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ public final class EndpointFixture implements AutoCloseable {
             .map(each -> new NamedService(each.name(), each.address(), proxyHeader, true, null))
             .toList(),
         pool,
-        maxConnections,
+        new ServiceLimits(maxConnections, Map.of()),
         4_096,
         1_024,
         BrokerRules.CERTIFICATE_IS_ENOUGH,

@@ -10,6 +10,7 @@ import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.protocol.Role;
 
 /// A relay and a real bridge or broker, whose counterparts are [RawPeer]s.
@@ -54,7 +55,7 @@ final class RawRig implements AutoCloseable {
                 List.of(IDENTITIES.bridgeIdentity()),
                 EndpointFixture.services(own(service).address()),
                 2,
-                maxConnections,
+                new ServiceLimits(maxConnections, Map.of()),
                 4_096,
                 maxTunnels,
                 rules,

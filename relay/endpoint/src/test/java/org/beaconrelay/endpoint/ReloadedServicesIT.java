@@ -24,6 +24,7 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +48,7 @@ final class ReloadedServicesIT extends ClosesParts {
   private volatile Set<String> allowed = Set.of();
   private String secondListener = "db";
   private Bridge bridge;
+  private ServiceLimits limits = new ServiceLimits(10, Map.of());
   private Broker broker;
 
   ReloadedServicesIT() throws Exception {}
@@ -89,9 +91,14 @@ final class ReloadedServicesIT extends ClosesParts {
 
   private void reload(Duration drainTimeout, NamedService... services) throws Exception {
     try (Change change = new Change()) {
-      bridge.prepareServices(List.of(services), drainTimeout, change);
+      bridge.prepareServices(List.of(services), limits, drainTimeout, change);
       change.commit();
     }
+  }
+
+  private void setLimit(int common) throws Exception {
+    limits = new ServiceLimits(common, Map.of());
+    reload(AT_ONCE, bridge.services().toArray(NamedService[]::new));
   }
 
   private Socket call(int listener) throws IOException {
@@ -204,7 +211,7 @@ final class ReloadedServicesIT extends ClosesParts {
   @Test
   void aCallerThatWaitsForRoomGetsTheTableOfItsTurn() throws Exception {
     start(vault, db);
-    bridge.setMaxConnections(1, Map.of());
+    setLimit(1);
     Socket first = open(VAULT);
     Socket waiting = call(DB);
     bridgeSaid.awaitProblem("others wait");
@@ -221,7 +228,7 @@ final class ReloadedServicesIT extends ClosesParts {
     secondListener = "";
     NamedService byDefault = named("", dbServer.address());
     start(vault, byDefault);
-    bridge.setMaxConnections(1, Map.of());
+    setLimit(1);
     Socket first = open(VAULT);
     Socket waiting = call(DB);
     bridgeSaid.awaitProblem("others wait");
@@ -238,11 +245,11 @@ final class ReloadedServicesIT extends ClosesParts {
     start(vault, db);
     List<Socket> open = List.of(open(VAULT), open(VAULT), open(VAULT));
 
-    bridge.setMaxConnections(1, Map.of());
+    setLimit(1);
     Socket waiting = call(DB);
     bridgeSaid.awaitProblem("3 connections are open, so others wait");
     assertThat(dbServer.accepted()).isZero();
-    bridge.setMaxConnections(4, Map.of());
+    setLimit(4);
 
     assertThat(echoes(waiting)).isTrue();
     for (Socket each : open) {

@@ -23,6 +23,7 @@ import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +82,7 @@ final class RenewalIT {
         List.of(IDENTITIES.bridgeIdentity()),
         EndpointFixture.services(service.address()),
         2,
-        1_000,
+        new ServiceLimits(1_000, Map.of()),
         4_096,
         1_024,
         new ChangingRules(),

@@ -51,7 +51,7 @@ final class TrustIT {
         settings.services(),
         null,
         settings.pool(),
-        settings.maxConnections());
+        settings.limits().common());
   }
 
   private static Broker.Settings withIdentity(Broker.Settings settings, EndpointIdentity identity) {

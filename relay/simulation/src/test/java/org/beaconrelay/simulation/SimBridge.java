@@ -17,6 +17,7 @@ import org.beaconrelay.machines.Socket;
 import org.beaconrelay.machines.bridge.BridgeCommands;
 import org.beaconrelay.machines.bridge.BridgeLimits;
 import org.beaconrelay.machines.bridge.BridgePlan;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.machines.bridge.ServiceRights;
 import org.beaconrelay.machines.bridge.ServiceTable;
 import org.beaconrelay.machines.bridge.TunnelLimit;
@@ -65,6 +66,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   long allowUs;
 
   private final TrafficAudit traffic;
+  private ServiceLimits limits;
 
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
@@ -94,22 +96,19 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     super(world, name, certificate);
     reloads.onLimit(settings.maxConnections, settings.serviceLimits);
     this.service = settings.service;
-    BridgeLimits limits =
+    BridgeLimits fixed =
         new BridgeLimits(
             world.bridges.size() + 1,
             settings.authorities,
             settings.pool,
-            settings.maxConnections,
             new TunnelLimit(settings.maxTunnels),
             settings.maxTunnelsPerBroker,
             settings.revokes,
             settings.unseenBrokers,
             settings.counters);
     this.traffic = new TrafficAudit(this, service);
-    this.plan = new BridgePlan(loops, limits, this, this, traffic, memory, time.random.split());
-    if (!settings.serviceLimits.isEmpty()) {
-      setMaxConnections(settings.maxConnections, settings.serviceLimits);
-    }
+    this.plan = new BridgePlan(loops, fixed, this, this, traffic, memory, time.random.split());
+    this.limits = new ServiceLimits(settings.maxConnections, settings.serviceLimits);
     useServices(List.of(new SimService(this, SimService.Target.of(service), 0)));
     onRelays();
   }
@@ -147,14 +146,18 @@ final class SimBridge extends SimProcess implements BridgeCommands {
               table = rows;
               reloads.onAccess(target -> rows.stream().anyMatch(row -> row.target.equals(target)));
               traffic.use(rows.stream().map(SimService::name).toList());
-              plan.useServices(
-                  new ServiceTable<>(rows), Duration.ofMillis(settings.drainTimeoutMs));
+              useTable();
             });
   }
 
   @Override
   void onLimit(int maxConnections, Map<String, Integer> ofServices) {
-    plan.setMaxConnections(maxConnections, ofServices);
+    limits = new ServiceLimits(maxConnections, ofServices);
+    useTable();
+  }
+
+  private void useTable() {
+    plan.useServices(new ServiceTable<>(table, limits), Duration.ofMillis(settings.drainTimeoutMs));
   }
 
   @Override

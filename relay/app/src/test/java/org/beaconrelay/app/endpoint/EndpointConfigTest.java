@@ -215,11 +215,12 @@ final class EndpointConfigTest {
   @Test
   void aServiceCanHaveItsOwnLimit() {
     CheckedBridge alone = parseBridge("--service", "web=h:1,db=h:2", "--max-connections", "db=20");
-    assertThat(alone.settings().maxConnections()).isEqualTo(10_000);
-    assertThat(alone.serviceLimits()).isEqualTo(Map.of("db", 20));
+    assertThat(alone.settings().limits().common()).isEqualTo(10_000);
+    assertThat(alone.settings().limits().ofServices()).isEqualTo(Map.of("db", 20));
 
     OptionValues above = bridge("--max-connections", "8200=20, 10");
-    assertThat(requireNonNull(CheckedBridge.read(above)).settings().maxConnections()).isEqualTo(10);
+    assertThat(requireNonNull(CheckedBridge.read(above)).settings().limits().common())
+        .isEqualTo(10);
     assertThat(above.warnings()).singleElement().asString().contains("8200=20 has no effect");
   }
 
@@ -230,7 +231,7 @@ final class EndpointConfigTest {
     assertThat(bridge.settings().trust()).isEqualTo(new RelayTrust.SystemAuthorities());
     assertThat(bridge.settings().services().getFirst().address()).hasToString("127.0.0.1:8200");
     assertThat(bridge.settings().pool()).isEqualTo(4);
-    assertThat(bridge.settings().maxConnections()).isEqualTo(10_000);
+    assertThat(bridge.settings().limits().common()).isEqualTo(10_000);
     assertThat(bridge.endpoint().drainTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(warningsOf()).isEmpty();
 
@@ -254,7 +255,7 @@ final class EndpointConfigTest {
     assertThat(bridge.settings().trust())
         .isEqualTo(new RelayTrust.Pins(Set.of(PIN, "fe".repeat(32))));
     assertThat(bridge.settings().pool()).isEqualTo(7);
-    assertThat(bridge.settings().maxConnections()).isEqualTo(9);
+    assertThat(bridge.settings().limits().common()).isEqualTo(9);
     assertThat(bridge.endpoint().drainTimeout()).isZero();
 
     CheckedBroker broker =

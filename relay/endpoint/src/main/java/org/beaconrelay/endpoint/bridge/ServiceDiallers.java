@@ -16,6 +16,7 @@ import org.beaconrelay.endpoint.status.NeededParts;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.status.TrafficLedger;
 import org.beaconrelay.machines.bridge.BridgePlan;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.machines.bridge.ServiceTable;
 import org.beaconrelay.machines.session.MemoryBudget;
 
@@ -36,7 +37,7 @@ final class ServiceDiallers {
   /// The connections to the rows of all tables.
   private final OpenSockets sockets = new OpenSockets();
 
-  private volatile ServiceTable<ServiceDialler> table = new ServiceTable<>(List.of());
+  private volatile ServiceTable<ServiceDialler> table = ServiceTable.empty();
 
   ServiceDiallers(
       IoLoops loops,
@@ -53,8 +54,8 @@ final class ServiceDiallers {
 
   /// A table with these services. One that has not changed keeps its row, with all that is known of
   /// it.
-  ServiceTable<ServiceDialler> tableOf(List<NamedService> services) {
-    return new ServiceTable<>(services.stream().map(this::rowOf).toList());
+  ServiceTable<ServiceDialler> tableOf(List<NamedService> services, ServiceLimits limits) {
+    return new ServiceTable<>(services.stream().map(this::rowOf).toList(), limits);
   }
 
   private ServiceDialler rowOf(NamedService service) {
@@ -65,9 +66,10 @@ final class ServiceDiallers {
   }
 
   /// See [Bridge#prepareServices].
-  void prepare(List<NamedService> services, Duration drainTimeout, Change change)
+  void prepare(
+      List<NamedService> services, ServiceLimits limits, Duration drainTimeout, Change change)
       throws IOException, InterruptedException {
-    ServiceTable<ServiceDialler> next = tableOf(services);
+    ServiceTable<ServiceDialler> next = tableOf(services, limits);
     List<ServiceDialler> added = without(next, table);
     added.forEach(ServiceDialler::keepQuiet);
     checkNow(added, TEST_TIMEOUT);
@@ -119,6 +121,10 @@ final class ServiceDiallers {
 
   List<NamedService> services() {
     return table.rows().stream().map(row -> row.service).toList();
+  }
+
+  ServiceLimits limits() {
+    return table.limits();
   }
 
   List<PeerStatus> status() {

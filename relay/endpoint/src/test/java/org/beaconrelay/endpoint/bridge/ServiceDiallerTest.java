@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +30,7 @@ import org.beaconrelay.endpoint.net.OpenSockets;
 import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.machines.bridge.ServiceTable;
 import org.beaconrelay.machines.session.MemoryBudget;
 import org.beaconrelay.machines.tunnel.OpenRequest;
@@ -174,7 +176,7 @@ final class ServiceDiallerTest {
       String pathBefore, String callersBefore, String path, String callers, boolean continues) {
     OpenRequest request = new OpenRequest("db", new InetSocketAddress("10.1.0.1", 1));
     assertThat(
-            new ServiceTable<>(List.of(row(path, callers)))
+            new ServiceTable<>(List.of(row(path, callers)), new ServiceLimits(1, Map.of()))
                 .continues(row(pathBefore, callersBefore), request))
         .isEqualTo(continues);
   }

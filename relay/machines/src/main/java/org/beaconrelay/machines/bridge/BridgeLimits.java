@@ -8,7 +8,6 @@ import org.beaconrelay.protocol.BridgeTag;
 /// @param tag of this process: see [BridgeTag]
 /// @param authorities the number of bridge CAs
 /// @param pool waiting links for each relay and bridge CA
-/// @param maxConnections concurrent connections to services, at the start
 /// @param revokes whether the access rules can revoke a broker. If so, the subject of a certificate
 ///   is the broker's id. With certificate files, the subject can change at a renewal.
 /// @param addedSessions count beside the real ones, so that a simulation with a few brokers can
@@ -17,7 +16,6 @@ public record BridgeLimits(
     int tag,
     int authorities,
     int pool,
-    int maxConnections,
     TunnelLimit tunnels,
     int maxTunnelsPerBroker,
     boolean revokes,

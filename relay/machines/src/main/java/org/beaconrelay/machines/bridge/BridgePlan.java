@@ -98,9 +98,7 @@ public final class BridgePlan {
     this.sessions = new Sessions(loops, limits, events, random, () -> reconcile(loop.nowMs()));
     this.checks = new AccessChecks(loop, limits, commands, events, listener, tunnels, sessions);
     this.calls = new ServiceCalls(loop, events, listener);
-    this.queue =
-        new ConnectionQueue(
-            loop, limits.maxConnections(), events, calls, tunnels::brokers, this::onRoomChanged);
+    this.queue = new ConnectionQueue(loop, events, calls, tunnels::brokers, this::onRoomChanged);
     this.withdrawn = new WithdrawnServices(loop, events, queue::entries);
     this.outdated = new OutdatedTunnels(loop, tunnels, sessions::count, spread, events);
     this.notices = new BridgeNotices(loop, tunnels, queue);
@@ -169,12 +167,6 @@ public final class BridgePlan {
   /// The number of connections that the last [#useServices] has left without access. Any thread.
   public int withdrawnConnections() {
     return withdrawn.count();
-  }
-
-  /// See [ConnectionQueue#setLimits].
-  public void setMaxConnections(int common, Map<String, Integer> ofServices) {
-    queue.setLimits(common, ofServices);
-    notices.onChange();
   }
 
   /// A service can be reached again, or no longer. Any thread.

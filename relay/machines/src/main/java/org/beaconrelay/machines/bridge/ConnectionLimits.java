@@ -36,32 +36,22 @@ final class ConnectionLimits {
   /// Those of the services that callers can ask for.
   private List<Places> offered = List.of();
 
-  private Map<String, Integer> serviceLimits = Map.of();
-
   /// @param brokers the number of brokers that are connected
-  ConnectionLimits(int limit, IntSupplier brokers) {
-    this.common = new Places("", limit, brokers);
+  ConnectionLimits(IntSupplier brokers) {
+    this.common = new Places("", 0, brokers);
     this.brokers = brokers;
-  }
-
-  void set(int limit, Map<String, Integer> ofServices) {
-    common.limit = limit;
-    serviceLimits = ofServices;
-    byService.forEach((name, places) -> places.limit = limitOf(name));
-  }
-
-  private int limitOf(String service) {
-    return serviceLimits.getOrDefault(service, Places.UNLIMITED);
   }
 
   /// No connection may wait for a service that this table lacks.
   void onTable(ServiceTable<?> table) {
     byService.values().removeIf(places -> places.open() == 0 && table.find(places.service) == null);
     offered = table.rows().stream().map(row -> placesOf(row.name())).toList();
+    common.limit = table.limits().common();
+    table.rows().forEach(row -> placesOf(row.name()).limit = table.limitOf(row));
   }
 
   Places placesOf(String service) {
-    return byService.computeIfAbsent(service, name -> new Places(name, limitOf(name), brokers));
+    return byService.computeIfAbsent(service, name -> new Places(name, Places.UNLIMITED, brokers));
   }
 
   List<Places> offered() {

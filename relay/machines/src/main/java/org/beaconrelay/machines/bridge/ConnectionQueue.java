@@ -65,28 +65,13 @@ final class ConnectionQueue {
   /// @param brokers the number of brokers that are connected
   /// @param onRoomChanged runs when [#hasRoomFor] can have changed
   ConnectionQueue(
-      Loop loop,
-      int limit,
-      Events events,
-      ServiceCalls calls,
-      IntSupplier brokers,
-      Runnable onRoomChanged) {
+      Loop loop, Events events, ServiceCalls calls, IntSupplier brokers, Runnable onRoomChanged) {
     this.loop = loop;
     this.events = events;
     this.calls = calls;
-    this.limits = new ConnectionLimits(limit, brokers);
+    this.limits = new ConnectionLimits(brokers);
     this.onRoomChanged = onRoomChanged;
     this.alarm = new Alarm(loop, this::reconcile);
-    this.highestLimit = limit;
-  }
-
-  /// A lower limit ends no connection, and a higher one starts those that wait.
-  ///
-  /// @param ofServices the limits of single services, by name
-  void setLimits(int common, Map<String, Integer> ofServices) {
-    limits.set(common, ofServices);
-    highestLimit = Math.max(highestLimit, common);
-    reconcile(loop.nowMs());
   }
 
   /// The most connections of one broker, with and without a socket. It never falls, because those
@@ -409,15 +394,17 @@ final class ConnectionQueue {
   }
 
   /// Refuses the connections that wait for a service which the bridge no longer has. They would
-  /// displace others for nothing.
+  /// displace others for nothing. A lower limit ends no connection, and a higher one starts those
+  /// that wait.
   void onTable(ServiceTable<?> table) {
     for (ConnectionLane lane : lanes.values()) {
       refuseWaiting(lane, service -> table.find(service.name()) == null, Refusal.NO_SUCH_SERVICE);
       lane.recountServices(limits.common.entriesOf(lane));
     }
     limits.onTable(table);
+    highestLimit = Math.max(highestLimit, limits.common.limit);
     onRoomChanged.run();
-    reconcile(loop.nowMs()); // with fewer services, less room is reserved
+    reconcile(loop.nowMs());
   }
 
   private void refuseWaiting(ConnectionLane lane, Predicate<Service> which, Refusal reason) {

@@ -26,7 +26,7 @@ final class ServiceCalls {
   /// The callbacks that wait for DNS, by service. Each service has one lookup at a time.
   private final Map<Service, List<Consumer<Boolean>>> lookups = new HashMap<>();
 
-  private volatile ServiceTable<?> table = new ServiceTable<>(List.of());
+  private volatile ServiceTable<?> table = ServiceTable.empty();
 
   ServiceCalls(Loop loop, Events events, AccessListener listener) {
     this.loop = loop;

@@ -3,7 +3,6 @@ package org.beaconrelay.app.commands.bridge;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.endpoint.CheckedEndpoint;
@@ -19,6 +18,7 @@ import org.beaconrelay.base.threads.Change;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.identity.store.ClientCertificate;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a bridge that a reload changes: its limits, and its services.
@@ -42,12 +42,10 @@ final class BridgeReload {
 
   List<Reloadable> parts() {
     return List.of(
-        // First, so that a new service has its limit from its first connection on.
-        new Reloadable(
-            List.of(BridgeOptions.MAX_CONNECTIONS, BridgeOptions.SERVICES), this::nextLimits),
         new Reloadable(
             List.of(
                 BridgeOptions.SERVICES,
+                BridgeOptions.MAX_CONNECTIONS,
                 BridgeOptions.HEALTH_CHECKS,
                 BridgeOptions.SERVICE_TEST,
                 BridgeOptions.SEND_PROXY,
@@ -76,13 +74,17 @@ final class BridgeReload {
   private Preparation nextServices(OptionValues next) {
     ClientCertificate own = ClientCertificates.readAgain(next, clientCertificate);
     List<NamedService> services = readServices(next, own);
+    ServiceLimits limits =
+        new ServiceLimits(
+            CheckedEndpoint.readMaxConnections(next, config.endpoint().role()),
+            BridgeServices.limits(next, services));
     if (services == null) {
       return Preparation.NONE;
     }
     Duration drainTimeout = config.endpoint().drainTimeout();
     return change -> {
       try {
-        bridge.prepareServices(services, drainTimeout, change);
+        bridge.prepareServices(services, limits, drainTimeout, change);
       } catch (IOException e) {
         throw new IOException("\"service\": " + e.getMessage(), e);
       }
@@ -92,23 +94,6 @@ final class BridgeReload {
               WithdrawalNotice.log(
                   bridge.withdrawnConnections(), "connection", drainTimeout, terminal));
       change.afterCommit(publisher);
-    };
-  }
-
-  private Preparation nextLimits(OptionValues next) {
-    int common = CheckedEndpoint.readMaxConnections(next, config.endpoint().role());
-    List<NamedService> services = BridgeServices.read(next.again()); // the other part reports
-    Map<String, Integer> ofServices = BridgeServices.limits(next, services);
-    if (services == null) {
-      return Preparation.NONE;
-    }
-    // A service that goes keeps its limit until it has gone, or its waiting callers would get in.
-    Map<String, Integer> meanwhile = new HashMap<>(bridge.serviceLimits());
-    services.forEach(service -> meanwhile.remove(service.offeredName()));
-    meanwhile.putAll(ofServices);
-    return change -> {
-      change.onCommit(() -> bridge.setMaxConnections(common, meanwhile));
-      change.afterCommit(() -> bridge.setMaxConnections(common, ofServices));
     };
   }
 }

@@ -41,17 +41,16 @@ import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.KvEngine;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a bridge.
 ///
-/// @param serviceLimits the `--max-connections` of single services
 /// @param store null unless its identity is in a secret store
 public record CheckedBridge(
     CheckedEndpoint endpoint,
     Bridge.Settings settings,
-    Map<String, Integer> serviceLimits,
     ClientCertificate clientCertificate,
     @Nullable KvEngine store,
     LogSettings log)
@@ -91,12 +90,11 @@ public record CheckedBridge(
             endpoint.identities(),
             services,
             pool,
-            endpoint.maxConnections(),
+            new ServiceLimits(endpoint.maxConnections(), serviceLimits),
             tunnels,
             perBroker,
             BrokerRules.CERTIFICATE_IS_ENOUGH,
             endpoint.requirePostQuantum()),
-        serviceLimits,
         clientCertificate,
         store,
         log);
@@ -143,7 +141,6 @@ public record CheckedBridge(
       Bridge.Settings complete, EndpointObserver observer, @Nullable AccessLog accessLog)
       throws IOException {
     Bridge bridge = Bridge.prepare(complete, observer, accessLog);
-    bridge.setMaxConnections(complete.maxConnections(), serviceLimits);
     bridge.checkServices();
     return bridge;
   }

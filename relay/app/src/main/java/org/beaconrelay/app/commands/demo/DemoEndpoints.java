@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 
 /// The identities and settings of a bridge and a broker with a new CA.
 record DemoEndpoints(
@@ -54,7 +55,7 @@ record DemoEndpoints(
         List.of(ofBridge),
         List.of(new NamedService("", new ServiceAddress.Tcp(new HostPort(LOOPBACK, servicePort)))),
         POOL,
-        POOL * 2,
+        new ServiceLimits(POOL * 2, Map.of()),
         4_096,
         1_024,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
