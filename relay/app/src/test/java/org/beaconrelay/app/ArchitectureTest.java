@@ -110,10 +110,10 @@ final class ArchitectureTest {
           app.commands: app.identity app.admin.client app.store app.options app.values app.version identity.. \
             server.transport netty
           app.commands.relay: app.reload app.commands.doctor app.takeover app.admin.. app.supervisor app.options app.log \
-            app.values app.version cluster server.. endpoint.tls
+            app.values app.version cluster server.. endpoint.tls machines
           app.commands.bridge: app.reload app.endpoint app.takeover app.store app.options app.log \
-            app.values identity.. endpoint.. machines.bridge server
-          app.commands.broker: app.reload app.endpoint app.takeover app.options app.values identity.. endpoint..
+            app.values identity.. endpoint.. machines machines.bridge server
+          app.commands.broker: app.reload app.endpoint app.takeover app.options app.values identity.. endpoint.. machines
           app.commands.check: app.commands.bridge app.commands.broker app.endpoint app.admin.client app.admin.api \
             app.admin.metrics app.options app.values app.version identity.. endpoint.. machines client server
           app.commands.setup: app.identity app.store app.options app.values identity..
@@ -127,7 +127,7 @@ final class ArchitectureTest {
           app.endpoint: app.reload app.takeover app.admin.. app.supervisor app.store app.options app.log app.values \
             app.version identity.. endpoint.. machines server server.settings
           app.identity: app.store app.options app.values identity..
-          app.takeover: app.admin.http app.supervisor app.values endpoint endpoint.status server \
+          app.takeover: app.admin.http app.supervisor app.values endpoint endpoint.broker endpoint.status machines server \
             server.linux
           app.admin: app.admin.metrics app.admin.status app.admin.facts app.admin.http app.admin.api \
             app.supervisor app.version identity endpoint endpoint.status server server.settings server.metrics

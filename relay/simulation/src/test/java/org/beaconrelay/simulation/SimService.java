@@ -1,6 +1,7 @@
 package org.beaconrelay.simulation;
 
 import java.util.function.Consumer;
+import org.beaconrelay.machines.Grant;
 import org.beaconrelay.machines.Loop;
 import org.beaconrelay.machines.bridge.Service;
 import org.beaconrelay.machines.session.LocalSocket;
@@ -58,8 +59,8 @@ final class SimService implements Service {
   }
 
   @Override
-  public boolean isAt(Service earlier) {
-    return ((SimService) earlier).target.address == target.address;
+  public Grant grant() {
+    return new Grant("--service", toString());
   }
 
   @Override

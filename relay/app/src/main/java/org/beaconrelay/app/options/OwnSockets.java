@@ -8,8 +8,8 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.base.files.IoProblems;
+import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.server.Addresses;
 
 /// The sockets on which one process would listen. It checks them without listening, because a
@@ -48,7 +48,7 @@ public final class OwnSockets {
   }
 
   private static String describe(Wanted socket) {
-    return "%s of %s".formatted(ServiceAddresses.format(socket.address()), socket.option().flag());
+    return "%s of %s".formatted(Listener.format(socket.address()), socket.option().flag());
   }
 
   private static boolean covers(Wanted socket, SocketAddress address) {

@@ -22,6 +22,7 @@ import org.beaconrelay.app.supervisor.ServiceState.Earlier;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.base.threads.Failures;
+import org.beaconrelay.machines.Grants;
 
 /// The processes of a service that were replaced, and finish their connections. Each has two files
 /// in the runtime directory: with the number of its connections, and with its [Grants].
@@ -171,7 +172,7 @@ final class EarlierProcesses {
     try {
       // An older record lacks what a reload has added, so it must not outlast a failed write.
       Files.deleteIfExists(directory.resolve(GRANTS + pid));
-      write(GRANTS + pid, grants.text());
+      write(GRANTS + pid, GrantsFile.format(grants));
     } catch (IOException e) {
       terminal.warn(
           "cannot record the access that process %d gives, so it cannot go on after a restart: %s"
@@ -184,7 +185,7 @@ final class EarlierProcesses {
   /// @param current see [TakeOverListener.Service#grants]
   /// @return those that it could not stop. The next call tries again.
   synchronized List<Long> endUnwanted(Supplier<Optional<Grants>> current, Terminal terminal) {
-    Optional<Grants> own = current.get();
+    Optional<Grants> own = current.get().map(GrantsFile::format).map(GrantsFile::parse);
     List<Long> kept = new ArrayList<>();
     List<Long> unwanted = new ArrayList<>();
     for (Earlier process : list()) {
@@ -224,7 +225,7 @@ final class EarlierProcesses {
   /// Unknown grants count as withdrawn: to cut a connection is better than to leave access open.
   private Optional<String> reasonToStop(long pid, Grants own) {
     try {
-      Grants given = Grants.parse(Files.readString(directory.resolve(GRANTS + pid)));
+      Grants given = GrantsFile.parse(Files.readString(directory.resolve(GRANTS + pid)));
       String options = String.join(" and ", given.withdrawnBy(own));
       return options.isEmpty()
           ? Optional.empty()

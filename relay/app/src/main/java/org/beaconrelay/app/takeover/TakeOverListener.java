@@ -22,11 +22,12 @@ import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.supervisor.Supervisor;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.base.files.HeldFile;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.base.net.HostNames;
 import org.beaconrelay.base.threads.Failures;
+import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.machines.Grants;
 import org.beaconrelay.server.linux.DescriptorSocket;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.ErrnoException;
@@ -326,17 +327,17 @@ public final class TakeOverListener {
           .sockets()
           .forEach(
               (address, descriptor) -> {
-                lines.add(ServiceAddresses.format(address));
+                lines.add(Listener.format(address));
                 descriptors.add(descriptor);
               });
       lines.add(USER);
       service.socketFiles().forEach(id -> lines.add(FILE + id));
       if (admin != null) {
-        lines.add(ADMIN + ServiceAddresses.format(admin.address()));
+        lines.add(ADMIN + Listener.format(admin.address()));
         admin.share(true);
       }
       service.parts().forEach((part, works) -> lines.add((works ? WORKS : FAILS) + part));
-      earlier.record(service.grants().orElseGet(Grants::new), terminal);
+      earlier.record(service.grants().orElse(new Grants(List.of())), terminal);
       successor.send(String.join("\n", lines), descriptors);
       if (successor.receive(FOREVER).text().equals(READY)) {
         release();

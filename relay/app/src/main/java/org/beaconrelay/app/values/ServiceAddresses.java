@@ -1,13 +1,11 @@
 package org.beaconrelay.app.values;
 
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
-import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.linux.DescriptorSocket;
 
 /// Services as people write them: `127.0.0.1:8200`, `vault=127.0.0.1:8200` or `db=unix:/run/db`.
@@ -101,19 +99,14 @@ public final class ServiceAddresses {
   }
 
   private static String format(Listener listener) {
-    String address = format(listener.address());
+    String address = Listener.format(listener.address());
     return listener.service().isEmpty() ? address : address + "=" + listener.service();
   }
 
-  /// Reads what [#format] writes.
+  /// Reads what [Listener#format] writes.
   public static SocketAddress parse(String address) throws BadValueException {
     return address.startsWith(UNIX)
         ? UnixDomainSocketAddress.of(path(address))
         : ListenAddresses.parse(address);
-  }
-
-  /// `HOST:PORT` or `unix:PATH`.
-  public static String format(SocketAddress address) {
-    return address instanceof InetSocketAddress ip ? Addresses.format(ip) : UNIX + address;
   }
 }

@@ -9,19 +9,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.app.takeover.Grants;
 import org.beaconrelay.base.pki.CertificateAuthority;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.base.pki.Validity;
 import org.beaconrelay.endpoint.status.BridgeStatus;
+import org.beaconrelay.machines.Grants;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -131,21 +129,6 @@ final class EndpointGrantsTest {
   })
   void usersOfAUnixSocket(String before, String after, String withdrawn) throws IOException {
     assertWithdrawn(brokerWithMode(before), brokerWithMode(after), withdrawn);
-  }
-
-  /// No option of today lacks a wording, so this takes one of the relay.
-  @Test
-  void eachChangeOfAnOptionWithoutAWordingWithdraws() {
-    Function<String, Grants> grants =
-        flags -> {
-          Grants all = new Grants();
-          OptionValues values = Flags.values(RelayOptions.ALL, flags.split(" ", -1));
-          RelayOptions.ALL.own().forEach(option -> EndpointGrants.addValue(all, option, values));
-          return all;
-        };
-    Grants open = grants.apply("--max-wait 1s");
-    assertWithdrawn(open, grants.apply("--max-wait 2s"), "");
-    assertWithdrawn(open, grants.apply("--deny-from 10.0.0.0/8"), "--deny-from");
   }
 
   private static void assertWithdrawn(Grants before, Grants after, String options) {

@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint.bridge;
 
+import org.beaconrelay.machines.Grant;
 import org.beaconrelay.machines.tunnel.OpenRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,10 @@ public record NamedService(
   /// when two bridges serve different services.
   public String offeredName() {
     return name.isEmpty() ? address.shortName() : name;
+  }
+
+  public Grant grant() {
+    return new Grant("--service", offeredName() + "=" + address.plain());
   }
 
   /// Formats it as `NAME=ADDRESS`, or `ADDRESS` without a name.

@@ -30,6 +30,7 @@ import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
 import org.beaconrelay.endpoint.status.PeerStatus.State;
 import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.machines.Grant;
 import org.beaconrelay.machines.Loop;
 import org.beaconrelay.machines.bridge.Service;
 import org.beaconrelay.machines.session.LocalSocket;
@@ -52,6 +53,7 @@ final class ServiceDialler implements Service {
   private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   final NamedService service;
+  private final Grant grant;
   private final String name;
   private final MemoryBudget memory;
   private final EventRecord events;
@@ -90,6 +92,7 @@ final class ServiceDialler implements Service {
     this.memory = memory;
     this.events = events;
     this.service = service;
+    this.grant = service.grant();
     this.clockNs = clockNs;
     this.connectedNs = clockNs.getAsLong();
     this.reachability = new Reachability(new Peer("service", service.toString(), ""), events);
@@ -192,9 +195,8 @@ final class ServiceDialler implements Service {
   }
 
   @Override
-  public boolean isAt(Service earlier) {
-    return equals(earlier)
-        || ((ServiceDialler) earlier).service.address().plain().equals(service.address().plain());
+  public Grant grant() {
+    return grant;
   }
 
   @Override

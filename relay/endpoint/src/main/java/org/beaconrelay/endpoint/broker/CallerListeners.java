@@ -41,7 +41,7 @@ final class CallerListeners {
   /// That of a take-over, from [#bind] until [#start].
   private @Nullable Change pending;
 
-  /// @param bridges see [Listener#includedBy]
+  /// @param bridges see [Listener#grants]
   CallerListeners(
       IoLoop loop,
       Broker.Settings settings,
@@ -85,7 +85,7 @@ final class CallerListeners {
     for (Listener each : table.wanted()) {
       Integer descriptor = inherited.remove(each.address());
       if (descriptor != null) {
-        rows.add(Row.of(each, CallerListener.adopt(loop, each.address(), descriptor, observer)));
+        rows.add(new Row(each, CallerListener.adopt(loop, each.address(), descriptor, observer)));
       }
     }
     table = new ListenerTable(table.wanted(), table.access(), List.copyOf(rows));
@@ -142,7 +142,7 @@ final class CallerListeners {
   }
 
   private void serve(Row row) {
-    Entrance entrance = () -> table.includes(row, bridges.get());
+    Entrance entrance = () -> row.grants(bridges.get()).stream().allMatch(table.grants()::include);
     String service = row.wanted().service();
     row.listener()
         .start((caller, from) -> owner.onCaller(caller, new OpenRequest(service, from), entrance));

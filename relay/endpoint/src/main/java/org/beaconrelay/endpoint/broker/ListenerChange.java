@@ -172,7 +172,7 @@ final class ListenerChange {
   /// Call it in the commit, after the steps of [#prepare].
   ListenerTable table() {
     List<ListenerTable.Row> rows = new ArrayList<>();
-    sockets.forEach((i, listener) -> rows.add(ListenerTable.Row.of(wanted.get(i), listener)));
+    sockets.forEach((i, listener) -> rows.add(new ListenerTable.Row(wanted.get(i), listener)));
     return new ListenerTable(wanted, access, List.copyOf(rows));
   }
 }

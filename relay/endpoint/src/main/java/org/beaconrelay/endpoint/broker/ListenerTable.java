@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.broker;
 
-import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -8,6 +7,8 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.status.BridgeStatus;
+import org.beaconrelay.machines.Grant;
+import org.beaconrelay.machines.Grants;
 import org.jspecify.annotations.Nullable;
 
 /// The listeners of a broker at one time. Immutable: a reload replaces it.
@@ -17,16 +18,15 @@ import org.jspecify.annotations.Nullable;
 record ListenerTable(List<Listener> wanted, SocketAccess access, List<Row> rows) {
   /// A listener with its socket.
   ///
-  /// @param users see [SocketAccess#usersOf]; empty for TCP
+  /// @param users see [Listener#users]
   record Row(Listener wanted, CallerListener listener, List<String> users) {
     /// With the users that its file has now.
-    static Row of(Listener wanted, CallerListener listener) {
-      return new Row(
-          wanted,
-          listener,
-          wanted.address() instanceof UnixDomainSocketAddress unix
-              ? SocketAccess.usersOf(unix.getPath())
-              : List.of());
+    Row(Listener wanted, CallerListener listener) {
+      this(wanted, listener, wanted.users());
+    }
+
+    List<Grant> grants(List<BridgeStatus> bridges) {
+      return bound().grants(users, bridges);
     }
 
     /// With the port that was selected.
@@ -77,16 +77,7 @@ record ListenerTable(List<Listener> wanted, SocketAccess access, List<Row> rows)
     return kept;
   }
 
-  /// Whether this table gives all the access that a row of an earlier one gave.
-  ///
-  /// @param bridges see [Listener#includedBy]
-  boolean includes(Row earlier, List<BridgeStatus> bridges) {
-    List<Listener> forms = earlier.bound().includedBy(bridges);
-    return rows.stream()
-        .filter(row -> forms.contains(row.bound()))
-        .anyMatch(
-            row ->
-                earlier.users.isEmpty()
-                    || (!row.users.isEmpty() && earlier.users.contains(row.users.getFirst())));
+  Grants grants() {
+    return new Grants(rows.stream().flatMap(row -> row.grants(List.of()).stream()).toList());
   }
 }

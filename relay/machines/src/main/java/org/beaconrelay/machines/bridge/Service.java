@@ -1,6 +1,7 @@
 package org.beaconrelay.machines.bridge;
 
 import java.util.function.Consumer;
+import org.beaconrelay.machines.Grant;
 import org.beaconrelay.machines.Loop;
 import org.beaconrelay.machines.session.LocalSocket;
 import org.beaconrelay.machines.tunnel.OpenRequest;
@@ -17,8 +18,8 @@ public interface Service {
   /// Whether a broker gets it if it names no service.
   boolean isDefault();
 
-  /// Whether a row of an earlier table has the same address.
-  boolean isAt(Service earlier);
+  /// The access that it gives: its name at its address.
+  Grant grant();
 
   /// Whether the service is told the address of this caller.
   boolean passesOn(OpenRequest request);

@@ -1,9 +1,12 @@
 package org.beaconrelay.machines.bridge;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.beaconrelay.machines.Grants;
 import org.beaconrelay.machines.tunnel.OpenRequest;
 import org.beaconrelay.machines.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +19,12 @@ public final class ServiceTable<S extends Service> {
   private final Map<String, S> byName = new LinkedHashMap<>();
   private final ServiceLimits limits;
   private final ServiceOffer offer;
+  private final Grants grants;
 
   /// @param rows with different names; at most one is the default service
   public ServiceTable(List<S> rows, ServiceLimits limits) {
     this.limits = limits;
+    this.grants = new Grants(rows.stream().map(Service::grant).toList());
     rows.forEach(row -> byName.put(row.name(), row));
     String defaultName =
         rows.stream().filter(Service::isDefault).map(Service::name).findFirst().orElse("");
@@ -52,14 +57,13 @@ public final class ServiceTable<S extends Service> {
     return offer;
   }
 
-  /// Whether this table gives all the access that a connection has got from a row. A service can
-  /// trust a caller for its address, so that address must still be among those that are passed on.
+  /// Whether a connection to an earlier row may continue. Its grant must still be given, and so
+  /// must what depends on the single connection. Its broker can be allowed a default service, and
+  /// not a named one that is called the same. And the service can have trusted its caller's
+  /// address.
   public boolean continues(Service earlier, OpenRequest request) {
-    Service now = find(earlier.name());
-    // A broker can be allowed a default service, and not a named one that is called the same.
-    return now != null
-        && now.isDefault() == earlier.isDefault()
-        && now.isAt(earlier)
+    return grants.include(earlier.grant())
+        && earlier.isDefault() == requireNonNull(find(earlier.name())).isDefault()
         && (!earlier.passesOn(request)
             || byName.values().stream().anyMatch(row -> row.passesOn(request)));
   }
