@@ -3,11 +3,12 @@ package org.beaconrelay.perf;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.beaconrelay.app.options.BridgeOptions;
-import org.beaconrelay.app.options.BridgeServices;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.values.PerService;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration file of an operator's bridge, as `beacon bridge` reads it.
@@ -31,8 +32,21 @@ public final class BridgeConfiguration {
     OptionValues values = RelayConfiguration.read(BridgeOptions.ALL, file);
     List<String> flags = new ArrayList<>(RelayConfiguration.flags(values, LIMITS));
     if (values.isGiven(BridgeOptions.MAX_CONNECTIONS)) { // without the limits of its services
-      flags.add(BridgeOptions.MAX_CONNECTIONS.flag() + "=" + BridgeServices.commonLimit(values));
+      flags.add(BridgeOptions.MAX_CONNECTIONS.flag() + "=" + commonLimit(values));
     }
     return flags;
+  }
+
+  /// The `--max-connections` of all services together.
+  public static int commonLimit(OptionValues values) {
+    return givenCommonLimit(values).orElse(EndpointOptions.DEFAULT_CONNECTION_COUNT);
+  }
+
+  /// Empty unless the user has set `--max-connections` without the name of a service.
+  public static Optional<Integer> givenCommonLimit(OptionValues values) {
+    return values.get(BridgeOptions.MAX_CONNECTIONS, List.of()).stream()
+        .filter(given -> given.service().isEmpty())
+        .map(PerService::value)
+        .findFirst();
   }
 }

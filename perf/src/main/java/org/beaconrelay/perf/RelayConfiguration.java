@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
@@ -38,12 +39,12 @@ public record RelayConfiguration(OptionValues values) {
   public static OptionValues read(OptionSet options, @Nullable Path file) {
     Map<Option<?>, String> flags =
         file == null ? Map.of() : Map.of(OptionSet.CONFIG, file.toString());
-    OptionValues values = new OptionValues(options, flags, Map.of());
-    options.own().stream().filter(values::isGiven).forEach(values::find); // collects their problems
-    if (!values.problems().isEmpty()) {
-      throw new IllegalArgumentException(String.join("\n", values.problems().lines()));
+    OptionReader in = OptionReader.load(options, flags, Map.of());
+    options.own().stream().filter(in::isGiven).forEach(in::find); // collects their problems
+    if (!in.problems().isEmpty()) {
+      throw new IllegalArgumentException(String.join("\n", in.problems().lines()));
     }
-    return values;
+    return in.values();
   }
 
   /// The options for a relay that costs the same.

@@ -8,10 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.beaconrelay.app.commands.broker.BrokerConfig;
 import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.status.BridgeStatus;
@@ -34,10 +36,10 @@ public final class SwarmBroker {
     // As variables, because a flag takes no reusable invitation.
     Map<String, String> variables = new HashMap<>();
     options.forEach((option, value) -> variables.put(option.variable(), value));
-    OptionValues values = new OptionValues(BrokerOptions.ALL, Map.of(), variables);
-    CheckedBroker read = CheckedBroker.read(values);
-    if (read == null || !values.problems().isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", values.problems().lines()));
+    OptionReader in = OptionReader.load(BrokerOptions.ALL, Map.of(), variables);
+    CheckedBroker read = CheckedBroker.check(BrokerConfig.parse(in), Purpose.START, in);
+    if (read == null || !in.problems().isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", in.problems().lines()));
     }
     config = read;
     membership = Objects.requireNonNull(read.membership());

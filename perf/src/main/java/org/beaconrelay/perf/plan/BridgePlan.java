@@ -6,7 +6,6 @@ import java.util.Map;
 import org.beaconrelay.app.commands.bridge.MaxTunnels;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BridgeOptions;
-import org.beaconrelay.app.options.BridgeServices;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
@@ -16,6 +15,7 @@ import org.beaconrelay.identity.list.StoreSetup;
 import org.beaconrelay.machines.ServiceReserve;
 import org.beaconrelay.machines.bridge.LinkPool;
 import org.beaconrelay.machines.bridge.TunnelLimit;
+import org.beaconrelay.perf.BridgeConfiguration;
 import org.beaconrelay.perf.plan.Usage.Basis;
 import org.beaconrelay.perf.plan.Usage.Remedy;
 import org.beaconrelay.perf.plan.Usage.Unit;
@@ -102,7 +102,7 @@ final class BridgePlan {
         tunnelLimit().defaultPerBroker(),
         tunnelsOfInvitation(sizedFor),
         BridgeOptions.MOST_TUNNELS_PER_BROKER);
-    int common = BridgeServices.commonLimit(config);
+    int common = BridgeConfiguration.commonLimit(config);
     boolean raises = connections > ofOneService(common) && !hasOwnCommonLimit();
     maxConnections = raises ? commonLimitFor((int) Math.ceil(connections)) : common;
     if (raises) {
@@ -115,7 +115,7 @@ final class BridgePlan {
   }
 
   private boolean hasOwnCommonLimit() {
-    return BridgeServices.givenCommonLimit(config).isPresent();
+    return BridgeConfiguration.givenCommonLimit(config).isPresent();
   }
 
   /// What a common limit allows if the whole load is for one service.

@@ -14,6 +14,7 @@ import java.util.Map;
 import org.beaconrelay.app.commands.bridge.MaxTunnels;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.perf.RelayConfiguration;
@@ -446,8 +447,11 @@ final class CapacityPlanTest {
               .filter(block -> block.matches("# [^\n]*/%s.conf\n[^`]+".formatted(role.getKey())))
               .findFirst()
               .orElseThrow();
+      Path path = Files.writeString(folder.resolve("f"), file);
+      RelayConfiguration.read(role.getValue(), path); // throws if a value is bad
       assertThat(
-              RelayConfiguration.read(role.getValue(), Files.writeString(folder.resolve("f"), file))
+              OptionReader.load(
+                      role.getValue(), Map.of(OptionSet.CONFIG, path.toString()), Map.of())
                   .warnings())
           .isEmpty();
     }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
@@ -66,9 +67,10 @@ final class PlanPropertiesTest {
         config.put(limit, String.valueOf((int) between(random, 1_024, 100_000)));
       }
     }
-    OptionValues values = new OptionValues(all, config, Map.of());
-    limits.forEach(values::find);
-    assertThat(values.problems().lines()).isEmpty();
+    OptionReader in = OptionReader.load(all, config, Map.of());
+    limits.forEach(in::find);
+    assertThat(in.problems().lines()).isEmpty();
+    OptionValues values = in.values();
     return new Nodes(
         between(random, 0.5, 64),
         (long) between(random, 512, 65_536) << 20,
@@ -416,12 +418,15 @@ final class PlanPropertiesTest {
 
   private static OptionValues read(OptionSet all, Settings settings, List<Option<?>> options) {
     Map<String, String> lines = settings.linesWith(options);
-    OptionValues values = new OptionValues(all, Map.of(), Map.of());
-    values.addDefaults(lines, "plan");
+    Map<Option<?>, String> flags = new HashMap<>();
+    options.stream()
+        .filter(each -> lines.containsKey(each.key()))
+        .forEach(each -> flags.put(each, lines.get(each.key())));
+    OptionReader values = OptionReader.load(all, flags, Map.of());
     options.forEach(values::find);
     assertThat(options.stream().filter(values::isGiven)).hasSize(lines.size());
     assertThat(values.problems().lines()).isEmpty();
-    return values;
+    return values.values();
   }
 
   @Test

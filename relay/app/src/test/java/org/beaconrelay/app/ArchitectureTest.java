@@ -107,16 +107,16 @@ final class ArchitectureTest {
           identity.store: identity.list identity identity.invitation endpoint.tls machines client
 
           app: app.commands.. app.curves app.supervisor app.options app.values server
-          app.commands: app.identity app.admin.client app.store app.options app.values app.version identity.. \
+          app.commands: app.endpoint app.identity app.admin.client app.store app.options app.values app.version identity.. \
             server.transport netty
           app.commands.relay: app.reload app.commands.doctor app.takeover app.admin.. app.supervisor app.options app.log \
             app.values app.version cluster server.. endpoint.tls machines
-          app.commands.bridge: app.reload app.endpoint app.takeover app.store app.options app.log \
+          app.commands.bridge: app.supervisor server.settings app.reload app.endpoint app.takeover app.store app.options app.log \
             app.values identity.. endpoint.. machines machines.bridge server
-          app.commands.broker: app.reload app.endpoint app.takeover app.options app.values identity.. endpoint.. machines
+          app.commands.broker: app.supervisor server app.reload app.endpoint app.takeover app.options app.values identity.. endpoint.. machines
           app.commands.check: app.commands.bridge app.commands.broker app.endpoint app.admin.client app.admin.api \
             app.admin.metrics app.options app.values app.version identity.. endpoint.. machines client server
-          app.commands.setup: app.identity app.store app.options app.values identity..
+          app.commands.setup: endpoint.bridge app.identity app.store app.options app.values identity..
           app.commands.top: app.admin.client app.admin.api app.admin.facts app.values endpoint.status server.linux
           app.commands.disclose: app.admin.client app.options app.log jackson
           app.commands.retention: app.options app.log app.values
@@ -142,7 +142,7 @@ final class ArchitectureTest {
           app.reload: app.options app.supervisor app.values
           app.supervisor: app.values server server.linux
           app.store: app.options app.values identity.store endpoint.tls
-          app.options: app.log app.values endpoint.. cluster server server.settings
+          app.options: app.log app.values endpoint.. machines.bridge cluster server server.settings
           app.log: endpoint.bridge server server.link server.teams netty
           app.values: endpoint.. cluster server server.settings server.linux
           app.version:

@@ -121,7 +121,7 @@ final class MainTest {
         .flatMap(
             command ->
                 command.getValue().all().stream()
-                    .filter(option -> option.meaning().endsWith("Repeatable."))
+                    .filter(option -> option.type().isList())
                     .map(option -> Arguments.of(command.getKey(), option.flag())));
   }
 

@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.Set;
 import org.beaconrelay.app.commands.doctor.Host;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.server.settings.RelaySettings;
@@ -32,10 +33,11 @@ public record BenchRelay(RelaySettings settings, RelayTrust trust) {
             hasTls ? "self-signed" : "off",
             RelayOptions.REQUIRE_PROOF,
             hasTls ? "on" : "off");
-    OptionValues values = new OptionValues(RelayOptions.ALL, flags, Map.of());
-    CheckedRelay config = RelayHostCheck.read(values, Host.read());
-    if (!values.problems().isEmpty()) {
-      throw new IllegalStateException(String.join("\n", values.problems().lines()));
+    OptionReader in = OptionReader.load(RelayOptions.ALL, flags, Map.of());
+    CheckedRelay config =
+        RelayHostCheck.check(RelayConfig.parse(in), Host.read(), Purpose.START, in);
+    if (!in.problems().isEmpty()) {
+      throw new IllegalStateException(String.join("\n", in.problems().lines()));
     }
     String pin = config.tls().sha256();
     return new BenchRelay(

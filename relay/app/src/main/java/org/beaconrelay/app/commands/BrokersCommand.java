@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.beaconrelay.app.endpoint.RelayNames;
 import org.beaconrelay.app.identity.IdentityCommand;
 import org.beaconrelay.app.identity.StoreFlags;
 import org.beaconrelay.app.options.EndpointOptions;
@@ -45,10 +46,13 @@ public final class BrokersCommand extends IdentityCommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    OptionValues bridge = StoreFlags.readBridge(arguments, terminal);
-    List<HostPort> relays =
-        bridge.isGiven(EndpointOptions.RELAYS) ? bridge.find(EndpointOptions.RELAYS) : null;
-    configured = relays == null ? null : EndpointOptions.passedOn(bridge, relays);
+    OptionValues bridge = StoreFlags.readBridge(arguments, terminal).values();
+    List<HostPort> relays = bridge.find(EndpointOptions.RELAYS);
+    List<String> pins = bridge.get(EndpointOptions.RELAY_PIN, List.of());
+    configured =
+        relays == null
+            ? null
+            : new RelayNames(relays, pins).passedOn(bridge.get(EndpointOptions.RELAY_TLS));
     return super.run(arguments, terminal);
   }
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import org.beaconrelay.app.identity.StoreFlags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.store.StoreShell;
@@ -89,19 +89,18 @@ public final class StoreCommand implements Subcommand {
       throw new ParameterException(arguments.commandSpec().commandLine(), "--format takes only 2");
     }
     // An upgrade or a confirmation cannot be undone, so the operator has to name the store.
-    OptionValues values =
+    OptionReader in =
         isUpgrade || isConfirmation
             ? StoreFlags.read(arguments, terminal)
             : StoreFlags.readOrPackaged(arguments, terminal);
-    KvEngine store = StoreClients.ofCommand(values);
-    if (!values.isGiven(StoreOptions.ADDRESS)) {
-      values
-          .problems()
+    KvEngine store = StoreClients.ofCommand(in);
+    if (!in.isGiven(StoreOptions.ADDRESS)) {
+      in.problems()
           .add(
               "--identity-store is missing",
               "add " + StoreOptions.ADDRESS.usage() + StoreShell.advice(terminal.environment()));
     }
-    if (StoreFlags.complain(values, terminal) || store == null) {
+    if (StoreFlags.complain(in, terminal) || store == null) {
       return ExitCode.USAGE;
     }
     try {

@@ -1,7 +1,7 @@
 package org.beaconrelay.app.endpoint;
 
 import org.beaconrelay.app.options.EndpointOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.values.Sizes;
 import org.beaconrelay.server.HostLimits;
 
@@ -16,16 +16,18 @@ public final class BufferMemory {
   private BufferMemory() {}
 
   /// Call it before any class of Netty is used: Netty reads its limit once.
-  public static void apply(OptionValues values) {
-    System.setProperty(
-        "io.netty.maxDirectMemory", Long.toString(read(values, HostLimits.read().memoryBytes())));
+  public static void apply(EndpointConfig config, Findings findings) {
+    long bytes = check(config, HostLimits.read().memoryBytes(), findings);
+    System.setProperty("io.netty.maxDirectMemory", Long.toString(bytes));
   }
 
   /// @param memoryBytes of the container, or else of the host
-  public static long read(OptionValues values, long memoryBytes) {
-    long bytes = values.get(EndpointOptions.BUFFER_MEMORY, defaultBytes(memoryBytes));
+  public static long check(EndpointConfig config, long memoryBytes, Findings findings) {
+    long bytes =
+        findings.orDerived(
+            EndpointOptions.BUFFER_MEMORY, config.bufferMemoryBytes(), defaultBytes(memoryBytes));
     if (bytes > memoryBytes) {
-      values.warn(
+      findings.warn(
           "buffer-memory %s: this host or container has only %d MiB. Lower it"
               .formatted(Sizes.format(bytes), memoryBytes / MIB));
     }

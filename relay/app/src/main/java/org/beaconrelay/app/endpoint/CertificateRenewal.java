@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.CertificateFiles;
-import org.beaconrelay.app.options.EndpointOptions;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.reload.WithdrawalNotice;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.Terminal;
@@ -35,15 +34,11 @@ final class CertificateRenewal implements FileWatch.Reader {
 
   static FileWatch watch(ConfigInUse config, Endpoint endpoint, Terminal terminal) {
     CheckedEndpoint inUse = config.get();
-    List<Path> files = new ArrayList<>();
-    Stream.of(EndpointOptions.CA, EndpointOptions.CERT, EndpointOptions.KEY)
-        .map(inUse.values()::find)
-        .filter(Objects::nonNull)
-        .forEach(files::addAll);
-    Path relayCa = inUse.values().find(EndpointOptions.RELAY_CA);
-    if (relayCa != null) {
-      files.add(relayCa);
-    }
+    List<Path> files =
+        Stream.concat(
+                inUse.identity().files().stream().flatMap(IdentityConfig.PemFiles::all),
+                Stream.ofNullable(inUse.config().relayCa()))
+            .toList();
     return new FileWatch(
         files,
         new CertificateRenewal(config, endpoint, terminal),
@@ -56,14 +51,11 @@ final class CertificateRenewal implements FileWatch.Reader {
   }
 
   private CheckedEndpoint renew(CheckedEndpoint inUse) throws BadValueException {
-    OptionValues values = inUse.values().again();
     if (inUse.role() == Role.BRIDGE) {
-      checkBridgeCas(inUse, values);
+      checkBridgeCas(inUse);
     }
-    CheckedEndpoint renewed = CheckedEndpoint.read(values, inUse.role());
-    if (renewed == null || !values.problems().isEmpty()) {
-      throw new BadValueException(String.join("; ", values.problems().lines()));
-    }
+    List<String> warnings = new ArrayList<>();
+    CheckedEndpoint renewed = inUse.readAgain(Map.of(), warnings::add);
     if (renewed.identities().equals(inUse.identities()) && renewed.trust().equals(inUse.trust())) {
       return inUse;
     }
@@ -77,8 +69,8 @@ final class CertificateRenewal implements FileWatch.Reader {
       for (EndpointIdentity identity : renewed.identities()) {
         if (endpoint instanceof Broker broker && !identity.bridgeCa().equals(broker.bridgeCa())) {
           int open = broker.openConnections();
-          broker.changeCa(identity, renewed.trust(), renewed.drainTimeout());
-          WithdrawalNotice.log(open, "connection", renewed.drainTimeout(), terminal);
+          broker.changeCa(identity, renewed.trust(), renewed.config().drainTimeout());
+          WithdrawalNotice.log(open, "connection", renewed.config().drainTimeout(), terminal);
         } else {
           endpoint.renew(identity, renewed.trust());
         }
@@ -86,7 +78,7 @@ final class CertificateRenewal implements FileWatch.Reader {
     } catch (IOException | IllegalArgumentException e) {
       throw new BadValueException(String.valueOf(e.getMessage()));
     }
-    values.warnings().forEach(terminal::warn);
+    warnings.forEach(terminal::warn);
     terminal.inform(
         "the certificates have changed: they are valid until "
             + endpoint.status().certificateExpires());
@@ -95,11 +87,9 @@ final class CertificateRenewal implements FileWatch.Reader {
 
   /// Rejects a new bridge CA: it has another info_hash, which the brokers do not announce yet. A
   /// broker may change its CA at any time.
-  private static void checkBridgeCas(CheckedEndpoint inUse, OptionValues values)
-      throws BadValueException {
-    List<Path> files = Objects.requireNonNull(values.find(EndpointOptions.CA));
-    for (int i = 0; i < files.size(); i++) {
-      Path file = files.get(i);
+  private static void checkBridgeCas(CheckedEndpoint inUse) throws BadValueException {
+    for (int i = 0; i < inUse.identities().size(); i++) {
+      Path file = Objects.requireNonNull(inUse.identity().files().get(i).ca());
       if (!CertificateFiles.adviceOn(file, CertificateFile::read)
           .equals(inUse.identities().get(i).bridgeCa())) {
         throw new BadValueException(

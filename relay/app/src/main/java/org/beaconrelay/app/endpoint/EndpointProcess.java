@@ -15,7 +15,8 @@ import org.beaconrelay.app.admin.EndpointAdmin;
 import org.beaconrelay.app.admin.http.AdminPort;
 import org.beaconrelay.app.admin.metrics.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.ConfigFile;
+import org.beaconrelay.app.options.RoleConfig;
 import org.beaconrelay.app.reload.ConfigReload;
 import org.beaconrelay.app.reload.Reloadable;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
@@ -34,39 +35,40 @@ import org.beaconrelay.app.terminal.LogLevel;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.version.BuildInfo;
+import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.text.Quoted;
 import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.identity.IdentityWarnings;
-import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.machines.Grants;
-import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Addresses;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a bridge or a broker: starts it, and drains it on SIGTERM or SIGINT. Writes the same lines
 /// to standard output as a relay: start, config, ready, reload, drain and stop. Problems go to
 /// standard error.
-public final class EndpointProcess implements EndpointObserver {
+public final class EndpointProcess<C extends RoleConfig> implements EndpointObserver {
   /// A running bridge or broker.
   ///
   /// @param readyLine printed when it can be used; gets the relays that are in use
   /// @param identity null if it has certificate files
-  /// @param grants gets the values that are in use
-  /// @param parts what a reload can change, except the relays
-  public record Running(
+  /// @param grants gets the configuration that is in use
+  /// @param watches see [OtherFiles]
+  public record Running<C extends RoleConfig>(
       Function<String, KeyValueLine> readyLine,
       Endpoint endpoint,
       @Nullable KeptIdentity identity,
-      Function<OptionValues, Grants> grants,
-      List<Reloadable> parts) {}
+      Function<C, Grants> grants,
+      Function<RelayReload, Reloadable<C>> reloadable,
+      List<FileWatch> watches) {}
 
   /// Starts a bridge or a broker. The message of its exception is shown to the user.
-  public interface Starter {
+  public interface Starter<C extends RoleConfig> {
     /// @param takeOver has the sockets that listen already
-    Running start(EndpointObserver observer, TakeOver takeOver) throws IOException;
+    Running<C> start(EndpointObserver observer, TakeOver takeOver) throws IOException;
   }
 
   /// A stopping process waits so long for the access log on a slow disk.
@@ -74,40 +76,27 @@ public final class EndpointProcess implements EndpointObserver {
 
   private final String role;
 
-  /// That of the start. See [#inUse] for the relays.
-  private final CheckedEndpoint config;
-
+  private final EndpointConfig config;
   private final ConfigInUse inUse;
   private final Terminal terminal;
   private final Notifier notifier;
   private final Reloader reloader;
   private final RepeatedProblems problems;
   private final @Nullable AccessLog log;
-  private final ClientCertificate clientCertificate;
   private @Nullable AdminPort adminPort;
   private @Nullable EndpointAdmin admin;
-  private volatile @Nullable Running running;
+  private volatile @Nullable Running<C> running;
   private volatile @Nullable TakeOverListener takeOverListener;
   private volatile boolean usable;
 
   private volatile int exitCodeOfStop = ExitCode.OK;
 
-  public EndpointProcess(String role, CheckedEndpoint config, Terminal terminal) {
-    this(role, config, terminal, null, ClientCertificate.NONE);
-  }
-
-  /// @param log is started and stopped with the process
-  public EndpointProcess(
-      String role,
-      CheckedEndpoint config,
-      Terminal terminal,
-      @Nullable AccessLog log,
-      ClientCertificate clientCertificate) {
+  /// @param log is started and stopped with the process; null if there is none
+  public EndpointProcess(CheckedEndpoint checked, Terminal terminal, @Nullable AccessLog log) {
     this.log = log;
-    this.clientCertificate = clientCertificate;
-    this.role = role;
-    this.config = config;
-    this.inUse = new ConfigInUse(config);
+    this.role = Enums.word(checked.role());
+    this.config = checked.config();
+    this.inUse = new ConfigInUse(checked);
     this.terminal = terminal;
     this.notifier = new Notifier(terminal);
     this.reloader = new Reloader(notifier, terminal);
@@ -117,8 +106,9 @@ public final class EndpointProcess implements EndpointObserver {
   /// Starts it, and runs until SIGTERM or SIGINT end the process.
   ///
   /// @param configLine every value in effect
+  /// @param file null if there is none that a reload can read
   /// @return an [ExitCode] if it could not start
-  public int run(String configLine, Starter starter) {
+  public int run(C atStart, String configLine, @Nullable ConfigFile file, Starter<C> starter) {
     BuildInfo build = BuildInfo.read();
     terminal.announce(
         new KeyValueLine("start")
@@ -128,10 +118,10 @@ public final class EndpointProcess implements EndpointObserver {
             .add("jdk", Runtime.version()));
     terminal.announce(configLine);
     TakeOver takeOver;
-    Running started;
+    Running<C> started;
     try {
       Descriptor.requireResets();
-      takeOver = TakeOver.begin(role, config.admin(), terminal);
+      takeOver = TakeOver.begin(role, inUse.get().admin(), terminal);
       started = starter.start(this, takeOver);
     } catch (IOException e) {
       terminal.complain(String.valueOf(e.getMessage()));
@@ -149,25 +139,27 @@ public final class EndpointProcess implements EndpointObserver {
       IdentityWarnings.start(keeper.identity()::status, terminal);
       reloader.onHangup(keeper::renewNow);
     }
-    List<Reloadable> parts = new ArrayList<>(started.parts());
-    parts.addFirst(new RelayReload(inUse, endpoint, started.identity()).part());
-    ConfigReload reload =
-        new ConfigReload(role, config.values(), parts, this::onReloaded, terminal);
-    reload.addTo(reloader);
+    Supplier<C> current = () -> atStart;
+    if (file != null) {
+      Reloadable<C> parts = started.reloadable().apply(new RelayReload(inUse, started.identity()));
+      ConfigReload<C> reload =
+          new ConfigReload<>(role, file, atStart, parts, this::onReloaded, terminal);
+      reloader.watchOptions(reload);
+      current = reload::config;
+    }
     List<FileWatch> watches =
         new ArrayList<>(
             keeper == null
                 ? List.of(CertificateRenewal.watch(inUse, endpoint, terminal))
                 : keeper.watches(terminal));
-    watches.addAll(
-        OtherFiles.watches(config.values(), config.trust(), clientCertificate, terminal::warn));
+    watches.addAll(started.watches());
     reloader.start(watches);
     try {
       Predecessor earlier = takeOver.earlier();
       if (earlier != null) {
         WorkingParts.await(endpoint, earlier);
       }
-      takeCallers(started, keeper, reload, takeOver);
+      takeCallers(started, keeper, current, takeOver);
     } catch (IOException e) {
       if (Signals.isStopping()) {
         return ExitCode.OK;
@@ -197,11 +189,11 @@ public final class EndpointProcess implements EndpointObserver {
   }
 
   private void takeCallers(
-      Running started, @Nullable IdentityKeeper keeper, ConfigReload reload, TakeOver takeOver)
+      Running<C> started, @Nullable IdentityKeeper keeper, Supplier<C> current, TakeOver takeOver)
       throws IOException {
     Endpoint endpoint = started.endpoint();
     takeOverListener =
-        TakeOverListener.of(role, new Replaceable(started, keeper, reload), reloader, terminal);
+        TakeOverListener.of(role, new Replaceable(started, keeper, current), reloader, terminal);
     takeOver.prepare(takeOverListener);
     Predecessor earlier = takeOver.earlier();
     synchronized (this) { // a stop must not close the sockets half-way through
@@ -214,7 +206,7 @@ public final class EndpointProcess implements EndpointObserver {
 
   /// Synchronized with [#onReady] and [#stop], because a signal can arrive directly after `ready`.
   private synchronized void serve(
-      Running started, Supplier<IdentityStatus> identity, BuildInfo build) {
+      Running<C> started, Supplier<IdentityStatus> identity, BuildInfo build) {
     running = started;
     if (adminPort != null) {
       admin = new EndpointAdmin(started.endpoint(), build, new PartMetrics(identity, log));
@@ -232,9 +224,9 @@ public final class EndpointProcess implements EndpointObserver {
     private final Supplier<Grants> grants;
     private long untilNs;
 
-    Replaceable(Running started, @Nullable IdentityKeeper keeper, ConfigReload reload) {
+    Replaceable(Running<C> started, @Nullable IdentityKeeper keeper, Supplier<C> current) {
       this.endpoint = started.endpoint();
-      this.grants = () -> started.grants().apply(reload.inUse());
+      this.grants = () -> started.grants().apply(current.get());
       this.keeper = keeper;
     }
 
@@ -275,7 +267,7 @@ public final class EndpointProcess implements EndpointObserver {
         log.setInCharge(false);
       }
 
-      if (keeper != null && config.role() == Role.BROKER) {
+      if (keeper != null && endpoint instanceof Broker) {
         keeper.stop(); // the next process renews the certificate that both have
       }
       untilNs = System.nanoTime() + config.finishTimeout().toNanos();
@@ -311,15 +303,15 @@ public final class EndpointProcess implements EndpointObserver {
     }
   }
 
-  private KeyValueLine readyLine(Running started) {
-    KeyValueLine ready = started.readyLine().apply(inUse.get().relayText());
+  private KeyValueLine readyLine(Running<C> started) {
+    KeyValueLine ready = started.readyLine().apply(inUse.get().relays().text());
     return adminPort == null ? ready : ready.add("admin", Addresses.format(adminPort.address()));
   }
 
   /// Not synchronized, because a stop holds the lock for its whole drain.
   private void onReloaded() throws IOException {
     List<Long> unstopped = takeOverListener == null ? List.of() : takeOverListener.endUnwanted();
-    Running started = running;
+    Running<C> started = running;
     if (usable && started != null) {
       notifier.status(readyLine(started));
     }
@@ -353,7 +345,7 @@ public final class EndpointProcess implements EndpointObserver {
 
   /// Ends the process itself, because a JVM exits with 143 after SIGTERM, which supervisors count
   /// as a failure.
-  private synchronized void stop(Running started) {
+  private synchronized void stop(Running<C> started) {
     int exitCode = ExitCode.FAILURE;
     try {
       running = null; // no `ready` after `drain`

@@ -43,7 +43,7 @@ public record EnrolledBroker(Broker broker, BrokerMembership membership) impleme
     boolean mayMove = hasNextRelay();
     BrokerMembership.Bridge bridge =
         mayMove ? broker.enroller()::certifyOnce : broker.enroller()::certify;
-    membership.setRelayInEffect(RelayDefaults.of(config)); // a reload can have changed them
+    membership.setRelayInEffect(config.relays().passedOn()); // a reload can have changed them
     if (isEarly) {
       membership.renewEarly(bridge, InstantSource.system());
     } else {
@@ -69,7 +69,7 @@ public record EnrolledBroker(Broker broker, BrokerMembership membership) impleme
   @Override
   public void use(CheckedEndpoint config) throws IOException {
     broker.renew(membership.identity(Instant.now()), config.route());
-    membership.setRelayInEffect(RelayDefaults.of(config));
+    membership.setRelayInEffect(config.relays().passedOn());
   }
 
   @Override

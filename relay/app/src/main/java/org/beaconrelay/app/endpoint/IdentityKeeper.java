@@ -18,11 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import org.beaconrelay.app.options.BrokerOptions;
-import org.beaconrelay.app.options.CertificateFiles;
-import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Hangup;
 import org.beaconrelay.app.terminal.Terminal;
@@ -81,9 +77,6 @@ final class IdentityKeeper implements FileWatch.Reader {
   private final EndpointObserver observer;
   private final ConfigInUse config;
 
-  /// The values of the start.
-  private final OptionValues given;
-
   private final List<Thread> threads = new ArrayList<>();
 
   /// Taken before the monitor by a renewal, which can search a bridge for a long time.
@@ -108,12 +101,11 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   private IdentityKeeper(ConfigInUse config, KeptIdentity identity, EndpointObserver observer) {
     this.config = config;
-    this.given = config.get().values();
     this.identity = identity;
     this.observer = observer;
     threads.add(Thread.ofVirtual().name("beacon-identity").unstarted(Failures.retrying(this::run)));
     if (identity instanceof EnrolledBroker broker) {
-      broker.membership().setRelayInEffect(RelayDefaults.of(config.get()));
+      broker.membership().setRelayInEffect(config.get().relays().passedOn());
       isEarlyDue = broker.membership().isReportWrong();
       threads.add(
           Thread.ofVirtual()
@@ -144,9 +136,10 @@ final class IdentityKeeper implements FileWatch.Reader {
     return identity.status().withRenewalProblem(problem);
   }
 
-  /// Watches the file of `--relay-ca`, and that of a reusable invitation or of a broker's identity.
+  /// Watches the file of `--relay-ca`, and the files of a reusable invitation or of a broker's
+  /// identity.
   List<FileWatch> watches(Terminal terminal) {
-    Path relayCa = given.find(EndpointOptions.RELAY_CA);
+    Path relayCa = config.get().config().relayCa();
     FileWatch trust =
         new FileWatch(
             relayCa == null ? List.of() : List.of(relayCa),
@@ -160,7 +153,7 @@ final class IdentityKeeper implements FileWatch.Reader {
               betweenRenewals(() -> followDirectory(broker)),
               problem -> terminal.warn("the old relay options stay in use: " + problem)));
     }
-    String invite = given.find(BrokerOptions.INVITE);
+    String invite = config.get().identity().invitation();
     Path file = invite == null ? null : InvitationText.fileOf(invite);
     if (!(identity instanceof EnrolledBroker broker)
         || file == null
@@ -230,7 +223,7 @@ final class IdentityKeeper implements FileWatch.Reader {
   /// Makes a broker renew its certificate, and waits until it uses the relay options that come with
   /// it, and has told its bridge.
   ///
-  /// @return what is still undone, and continues in the background; empty on success
+  /// @return the work that is still undone, and continues in the background; empty on success
   String renewNow() throws InterruptedException {
     if (isStopped || !(identity instanceof EnrolledBroker) || !lockUnlessSignalled()) {
       return "";
@@ -409,7 +402,7 @@ final class IdentityKeeper implements FileWatch.Reader {
     }
     read();
     observer.onChange(
-        false, "the new relay options work, and are in use: " + config.get().relayText());
+        false, "the new relay options work, and are in use: " + config.get().relays().text());
     answerReloadIfDone();
   }
 
@@ -421,20 +414,17 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   private CheckedEndpoint configWith(CheckedEndpoint inUse, Map<String, String> relay)
       throws BadValueException {
-    OptionValues values = inUse.values().again();
-    RelayDefaults.add(values, relay);
-    values.warnings().stream()
-        .filter(warning -> !given.warnings().contains(warning)) // else the start has shown it
-        .forEach(observer::onProblem);
-    CheckedEndpoint next =
-        inUse.withRelaysOf(values, CertificateFiles.authorities(values, EndpointOptions.RELAY_CA));
-    if (next == null || !values.problems().isEmpty()) {
-      throw new BadValueException(String.join("; ", values.problems().lines()));
-    }
-    return next;
+    return inUse.readAgain(
+        relay,
+        warning -> {
+          if (!inUse.warnings().contains(warning)) {
+            observer.onProblem(warning);
+          }
+        });
   }
 
-  /// Reads the options and the file of `--relay-ca` again, and uses what has changed.
+  /// Reads the relay options from the bridge and the file of `--relay-ca` again, and uses the
+  /// changes.
   @Override
   public synchronized void read() throws BadValueException {
     config.update(this::use);

@@ -9,27 +9,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.base.text.Quoted;
 
 /// The relay options that a bridge passes on to its brokers.
 public final class RelayDefaults {
-  private static final String ORIGIN = "invitation";
   private static final List<Option<?>> SENT =
       List.of(EndpointOptions.RELAYS, EndpointOptions.RELAY_PIN, EndpointOptions.RELAY_TLS);
   private static final List<Option<?>> TRUST =
       List.of(EndpointOptions.RELAY_PIN, EndpointOptions.RELAY_CA, EndpointOptions.RELAY_TLS);
 
   private RelayDefaults() {}
-
-  /// Returns the relay options of a bridge that its brokers need too. `--relay-ca` is not included,
-  /// because it names a local file.
-  public static Map<String, String> of(CheckedEndpoint bridge) {
-    return EndpointOptions.passedOn(bridge.values(), bridge.relays());
-  }
 
   /// Adds the relays and pins of earlier options. If the kind of trust has changed, such as from a
   /// pin to a CA, only the new options count.
@@ -47,12 +40,12 @@ public final class RelayDefaults {
     return merged;
   }
 
-  /// Adds the options that a broker was not given. If it was given one for trust in the relay, only
-  /// the address is added.
+  /// The options from a bridge that a broker may use. If the broker has its own option for trust in
+  /// the relay, that is only the address.
   ///
-  /// The bridge is another host, and must not configure this one. So everything that [#of] would
-  /// not return is ignored, with one warning.
-  public static void add(OptionValues values, Map<String, String> defaults) {
+  /// The bridge is another host, and must not configure this one. So everything that
+  /// [RelayNames#passedOn] would not return is ignored, with one warning.
+  static Map<String, String> accepted(Map<String, String> defaults, Findings findings) {
     Map<String, String> accepted = new HashMap<>();
     SortedSet<String> ignored = new TreeSet<>(defaults.keySet());
     for (Option<?> option : SENT) {
@@ -63,14 +56,14 @@ public final class RelayDefaults {
       }
     }
     if (!ignored.isEmpty()) {
-      values.warn(
+      findings.warn(
           "ignored options from the bridge: %s. It may only say where the relay is, and how to trust it"
               .formatted(Quoted.of(String.join(", ", ignored))));
     }
-    if (TRUST.stream().anyMatch(values::isGiven)) {
+    if (TRUST.stream().anyMatch(findings::isGiven)) {
       TRUST.forEach(option -> accepted.remove(option.key()));
     }
-    values.addDefaults(accepted, ORIGIN);
+    return accepted;
   }
 
   /// Whether a value has exactly the form in which a bridge writes it.

@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.BadValueException;
@@ -19,52 +22,55 @@ import org.beaconrelay.endpoint.dial.HttpProxy;
 
 /// The choice of which relays are reached through an HTTP proxy: by `--proxy`, or by the variables
 /// HTTPS_PROXY and NO_PROXY, which other programs use too.
-final class RelayProxies {
+///
+/// @param isOption whether `--proxy` names it. If so, it also applies to a relay on this host.
+/// @param exceptions see [#matches]
+public record RelayProxies(Optional<HttpProxy> proxy, boolean isOption, String exceptions) {
   private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
 
-  private RelayProxies() {}
-
-  static Map<HostPort, HttpProxy> of(List<HostPort> relays, OptionValues values) {
-    boolean isGiven = values.isGiven(EndpointOptions.PROXY);
+  static RelayProxies parse(OptionReader in) {
+    boolean isOption = in.isGiven(EndpointOptions.PROXY);
     Optional<HttpProxy> proxy =
-        isGiven ? values.get(EndpointOptions.PROXY, Optional.empty()) : ofEnvironment(values);
-    if (proxy.isEmpty()) {
-      return Map.of();
-    }
-    if (values.isFlag(EndpointOptions.PROXY) && !proxy.get().credentials().isEmpty()) {
-      values.refuse(
+        isOption
+            ? Objects.requireNonNullElse(in.find(EndpointOptions.PROXY), Optional.empty())
+            : ofEnvironment(in);
+    if (in.values().isFlag(EndpointOptions.PROXY)
+        && proxy.isPresent()
+        && !proxy.get().credentials().isEmpty()) {
+      in.refuse(
           EndpointOptions.PROXY,
           "every user of this host can read its login in the process list. Put the URL into the"
               + " file of --config, or set the variable BEACON_PROXY");
     }
-    String exceptions = variable(values, "NO_PROXY");
-    Map<HostPort, HttpProxy> proxies = new HashMap<>();
-    for (HostPort relay : relays) {
-      boolean isLocal = !isGiven && isLoopback(relay.host());
-      if (!isLocal && !matches(exceptions, relay)) {
-        proxies.put(relay, proxy.get());
-      }
-    }
-    return proxies;
+    return new RelayProxies(proxy, isOption, variable(in.values(), "NO_PROXY"));
   }
 
-  private static Optional<HttpProxy> ofEnvironment(OptionValues values) {
-    String url = variable(values, "HTTPS_PROXY");
-    Optional<HttpProxy> proxy = Optional.empty();
+  private static Optional<HttpProxy> ofEnvironment(Findings findings) {
+    String url = variable(findings.values(), "HTTPS_PROXY");
     if (!url.isEmpty()) {
       try {
-        proxy = Optional.of(HttpProxies.parse(url));
+        return findings.orDerived(EndpointOptions.PROXY, null, Optional.of(HttpProxies.parse(url)));
       } catch (BadValueException e) {
-        values
+        findings
             .problems()
             .add("HTTPS_PROXY", e.advice() + ". To not use it for the relay: --proxy off");
       }
     }
-    if (proxy.isEmpty()) {
-      values.show(EndpointOptions.PROXY, "off");
-      return proxy;
+    findings.show(EndpointOptions.PROXY, "off");
+    return Optional.empty();
+  }
+
+  /// The proxy of each relay that has one.
+  Map<HostPort, HttpProxy> of(List<HostPort> relays) {
+    Map<HostPort, HttpProxy> proxies = new HashMap<>();
+    for (HostPort relay : relays) {
+      if (proxy.isPresent()
+          && (isOption || !isLoopback(relay.host()))
+          && !matches(exceptions, relay)) {
+        proxies.put(relay, proxy.get());
+      }
     }
-    return values.get(EndpointOptions.PROXY, proxy);
+    return proxies;
   }
 
   /// Programs disagree about the case of these names, so people set either.

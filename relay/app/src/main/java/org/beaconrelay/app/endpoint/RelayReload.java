@@ -1,44 +1,56 @@
 package org.beaconrelay.app.endpoint;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
 import java.util.List;
-import org.beaconrelay.app.options.BrokerOptions;
+import java.util.Map;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.reload.Reloadable;
+import org.beaconrelay.app.reload.Reloadable.Preparation;
 import org.beaconrelay.base.threads.Change;
-import org.beaconrelay.endpoint.Endpoint;
-import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a reload that changes `--relay` and `--relay-pin`.
 ///
-/// @param identity null if the endpoint has certificate files
-record RelayReload(ConfigInUse config, Endpoint endpoint, @Nullable KeptIdentity identity) {
-  Reloadable part() {
-    return new Reloadable(List.of(EndpointOptions.RELAYS, EndpointOptions.RELAY_PIN), this::read);
+/// **Thread:** confined to one.
+public final class RelayReload {
+  /// Tests the next relays, and prepares the endpoint for them.
+  public interface Trial {
+    void prepare(RelayRoute next, Change change) throws IOException, InterruptedException;
   }
 
-  private Reloadable.Preparation read(OptionValues next) {
-    return withRelaysOf(config.get(), next) == null
-        ? Reloadable.Preparation.NONE
-        : change -> config.prepare(change, inUse -> prepare(inUse, next.again(), change));
+  private final ConfigInUse config;
+  private final @Nullable KeptIdentity identity;
+
+  /// @param identity null if the endpoint has certificate files
+  RelayReload(ConfigInUse config, @Nullable KeptIdentity identity) {
+    this.config = config;
+    this.identity = identity;
   }
 
-  private @Nullable CheckedEndpoint withRelaysOf(CheckedEndpoint inUse, OptionValues values) {
-    if (identity != null) {
-      RelayDefaults.add(values, identity.relay());
+  /// See [Reloadable#check].
+  public List<Preparation> check(RelayNames next, Findings findings, Trial trial) {
+    if (next.equals(config.get().relays().given()) || with(config.get(), next, findings) == null) {
+      return List.of();
     }
-    return inUse.withRelaysOf(values);
+    // It chooses again, because a renewal can bring other options from the bridge meanwhile.
+    Findings again = new Findings(findings.values());
+    return List.of(
+        change ->
+            config.prepare(
+                change, inUse -> prepare(inUse, with(inUse, next, again), trial, change)));
   }
 
-  /// Reads the values again, because a renewal can have brought other options from the bridge.
-  private CheckedEndpoint prepare(CheckedEndpoint inUse, OptionValues values, Change change)
+  private @Nullable CheckedEndpoint with(
+      CheckedEndpoint inUse, RelayNames next, Findings findings) {
+    return inUse.with(next, identity == null ? Map.of() : identity.relay(), findings);
+  }
+
+  private CheckedEndpoint prepare(
+      CheckedEndpoint inUse, @Nullable CheckedEndpoint next, Trial trial, Change change)
       throws IOException, InterruptedException {
-    CheckedEndpoint next = withRelaysOf(inUse, values);
     if (next == null) {
       throw new IOException("\"relay\": the bridge names no relay, so this broker needs its own");
     }
@@ -46,15 +58,12 @@ record RelayReload(ConfigInUse config, Endpoint endpoint, @Nullable KeptIdentity
       return next;
     }
     try {
-      if (endpoint instanceof Broker broker) { // the same reload can remove a listener
-        broker.prepareRelays(
-            next.route(), requireNonNull(values.find(BrokerOptions.LISTEN)), change);
-      } else {
-        endpoint.prepareRelays(next.route(), change);
-      }
+      trial.prepare(next.route(), change);
     } catch (IOException e) {
       Option<?> changed =
-          next.relays().equals(inUse.relays()) ? EndpointOptions.RELAY_PIN : EndpointOptions.RELAYS;
+          next.route().relays().equals(inUse.route().relays())
+              ? EndpointOptions.RELAY_PIN
+              : EndpointOptions.RELAYS;
       throw new IOException("\"%s\": %s".formatted(changed.key(), e.getMessage()), e);
     }
     if (identity != null) {

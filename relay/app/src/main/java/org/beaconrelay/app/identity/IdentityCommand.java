@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.store.StoreShell;
@@ -52,21 +52,20 @@ public abstract class IdentityCommand implements Subcommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    OptionValues values = StoreFlags.readOrPackaged(arguments, terminal);
+    OptionReader in = StoreFlags.readOrPackaged(arguments, terminal);
     boolean hasDirectory = arguments.hasMatchedOption("--identity");
-    if (!StoreFlags.isAnyGiven(arguments)
-        && (hasDirectory || !values.isGiven(StoreOptions.ADDRESS))) {
-      if (!hasDirectory && values.isGiven(OptionSet.CONFIG)) { // it may name a store
-        values.problems().lines().forEach(terminal::warn);
+    if (!StoreFlags.isAnyGiven(arguments) && (hasDirectory || !in.isGiven(StoreOptions.ADDRESS))) {
+      if (!hasDirectory && in.isGiven(OptionSet.CONFIG)) { // it may name a store
+        in.problems().lines().forEach(terminal::warn);
       }
       return runIn(directory, arguments, terminal);
     }
-    KvEngine store = StoreClients.ofCommand(values);
-    Path configured = values.find(EndpointOptions.KEPT_IDENTITY);
+    KvEngine store = StoreClients.ofCommand(in);
+    Path configured = in.find(EndpointOptions.KEPT_IDENTITY);
     if (hasDirectory || configured != null) {
-      values.refuse(StoreOptions.ADDRESS, "cannot be combined with --identity: remove one of them");
+      in.refuse(StoreOptions.ADDRESS, "cannot be combined with --identity: remove one of them");
     }
-    if (StoreFlags.complain(values, terminal)) {
+    if (StoreFlags.complain(in, terminal)) {
       return ExitCode.USAGE;
     }
     return store == null

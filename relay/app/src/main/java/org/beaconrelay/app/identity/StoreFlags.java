@@ -9,10 +9,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionFlags;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
@@ -68,19 +69,19 @@ public final class StoreFlags {
     return options().stream().anyMatch(option -> arguments.hasMatchedOption(option.flag()));
   }
 
-  public static OptionValues read(ParseResult arguments, Terminal terminal) {
+  public static OptionReader read(ParseResult arguments, Terminal terminal) {
     return OptionFlags.read(BridgeOptions.ALL, arguments, terminal.environment());
   }
 
   /// Falls back to the bridge of the packages if that uses a store. Its state directory then has no
   /// identity, or an old one in which a revocation would have no effect.
-  public static OptionValues readOrPackaged(ParseResult arguments, Terminal terminal) {
+  public static OptionReader readOrPackaged(ParseResult arguments, Terminal terminal) {
     return readOr(PACKAGED_CONFIG, arguments, terminal);
   }
 
-  static OptionValues readOr(Path packaged, ParseResult arguments, Terminal terminal) {
-    OptionValues given = read(arguments, terminal);
-    OptionValues configured = readPackaged(packaged, given, arguments, terminal);
+  static OptionReader readOr(Path packaged, ParseResult arguments, Terminal terminal) {
+    OptionReader given = read(arguments, terminal);
+    OptionReader configured = readPackaged(packaged, given, arguments, terminal);
     if (configured == null) {
       return given;
     }
@@ -95,15 +96,15 @@ public final class StoreFlags {
   }
 
   /// The options of the bridge that owns the selected identity, as far as they are known.
-  public static OptionValues readBridge(ParseResult arguments, Terminal terminal) {
-    OptionValues given = read(arguments, terminal);
+  public static OptionReader readBridge(ParseResult arguments, Terminal terminal) {
+    OptionReader given = read(arguments, terminal);
     return Objects.requireNonNullElse(
         readPackaged(PACKAGED_CONFIG, given, arguments, terminal), given);
   }
 
   /// @return null if there is no such file, or another identity is meant
-  private static @Nullable OptionValues readPackaged(
-      Path packaged, OptionValues given, ParseResult arguments, Terminal terminal) {
+  private static @Nullable OptionReader readPackaged(
+      Path packaged, OptionReader given, ParseResult arguments, Terminal terminal) {
     if (SELECTING.stream().anyMatch(given::isGiven) || !Files.isReadable(packaged)) {
       return null;
     }
@@ -115,9 +116,9 @@ public final class StoreFlags {
   /// Prints warnings and problems.
   ///
   /// @return whether there were problems
-  public static boolean complain(OptionValues values, Terminal terminal) {
-    values.warnings().forEach(terminal::warn);
-    values.problems().lines().forEach(terminal::complain);
-    return !values.problems().isEmpty();
+  public static boolean complain(Findings findings, Terminal terminal) {
+    findings.warnings().forEach(terminal::warn);
+    findings.problems().lines().forEach(terminal::complain);
+    return !findings.problems().isEmpty();
   }
 }

@@ -1,9 +1,5 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.GIVES_ACCESS;
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_RELOAD;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.OptionGroup.CONNECTIONS;
 import static org.beaconrelay.app.options.OptionGroup.IDENTITY;
 import static org.beaconrelay.app.options.OptionGroup.LIMITS;
@@ -27,14 +23,12 @@ public final class BridgeOptions {
 
   public static final Option<List<NamedService>> SERVICES =
       ALL.addRequired(CONNECTIONS, "service", ServiceAddresses.SERVICE.list())
-          .applies(AT_RELOAD, GIVES_ACCESS)
           .help(
               "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. All but one need a"
                   + " name, as in `vault=127.0.0.1:8200`.");
 
   public static final Option<List<HealthUrl>> HEALTH_CHECKS =
       ALL.add(CONNECTIONS, "health-check", HealthUrl.TYPE.list().orOff(List.of()), List.of())
-          .applies(AT_RELOAD, NO_ACCESS)
           .help(
               "HTTP or HTTPS URL that answers 2xx while a service is healthy. Otherwise brokers"
                   + " prefer other bridges. With several services, name one.");
@@ -45,14 +39,12 @@ public final class BridgeOptions {
               "service-test",
               PerService.listOf(ValueType.ON_OFF),
               PerService.all(true))
-          .applies(AT_RELOAD, NO_ACCESS)
           .help(
               "Whether to test a service with half a TCP handshake while it has no callers. No name"
                   + " means all services.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Links that wait at each replica. While brokers queue there, the bridge opens up to"
                   + " 64.");
@@ -66,14 +58,12 @@ public final class BridgeOptions {
                   ValueType.oneOf(
                       List.of(1, 2, 0), version -> version == 0 ? "off" : "v" + version)),
               PerService.all(0))
-          .applies(AT_RELOAD, NO_ACCESS)
           .help(
               "Send each caller's address in a PROXY header, which the service must expect. No name"
                   + " means all services. Needs `--caller-addresses`.");
 
   public static final Option<List<AddressRange>> CALLER_ADDRESSES =
       ALL.add(CONNECTIONS, "caller-addresses", AddressRanges.LIST, List.of())
-          .applies(AT_RELOAD, GIVES_ACCESS)
           .help(
               "The only networks whose addresses `--send-proxy` passes on, because a broker could"
                   + " lie. This host's addresses never pass.");
@@ -84,7 +74,6 @@ public final class BridgeOptions {
               "certificate-lifetime",
               ValueType.time(Duration.ofSeconds(10), Duration.ofDays(365)),
               Duration.ofDays(7))
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Lifetime of the certificates that this bridge issues to itself and its brokers. They"
                   + " are renewed halfway.");
@@ -95,7 +84,6 @@ public final class BridgeOptions {
               "max-connections",
               PerService.listOf(EndpointOptions.CONNECTION_COUNT),
               PerService.all(EndpointOptions.DEFAULT_CONNECTION_COUNT))
-          .applies(AT_RELOAD, NO_ACCESS)
           .help(
               "Open connections to all services together, or to the named one. Further ones wait,"
                   + " and are reset if none ends in time.");
@@ -106,7 +94,6 @@ public final class BridgeOptions {
               "max-tunnels",
               ValueType.count(16, 200_000),
               "derived from the descriptor limit and the memory")
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Tunnels of all brokers. The last eighth is reserved for connected brokers. Others"
                   + " are turned away, and retry.");
@@ -120,7 +107,6 @@ public final class BridgeOptions {
               "max-tunnels-per-broker",
               ValueType.count(4, MOST_TUNNELS_PER_BROKER),
               "half of `--max-tunnels`, or more if that is small")
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Tunnels of one broker: all processes with the same invitation or certificate"
                   + " subject.");
@@ -131,21 +117,18 @@ public final class BridgeOptions {
               "access-log",
               LogDestinations.OF_BRIDGE,
               new Destination.Off())
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Write JSON lines about which broker reaches which service, or is refused. The bridge"
                   + " creates and rotates the file.");
 
   public static final Option<Privacy> LOG_ADDRESS =
-      ALL.add(OptionGroup.ACCESS_LOG, "log-address", LogOptions.PRIVACY, Privacy.FULL)
-          .applies(AT_START, NO_ACCESS)
+      ALL.add(OptionGroup.ACCESS_LOG, "log-address", LogConfig.PRIVACY, Privacy.FULL)
           .help(
               "How to log callers' addresses: `truncated` keeps the network, and a `pseudonym`"
                   + " changes daily.");
 
   public static final Option<Duration> RETENTION =
-      ALL.add(OptionGroup.ACCESS_LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
-          .applies(AT_START, NO_ACCESS)
+      ALL.add(OptionGroup.ACCESS_LOG, "retention", LogConfig.RETENTION, Retention.DEFAULT.atMost())
           .help("Maximum age of lines in a log file. `0` or `off` keeps them forever.");
 
   public static final Option<Integer> MAX_LOG_LINES_PER_BROKER =
@@ -154,7 +137,6 @@ public final class BridgeOptions {
               "max-log-lines-per-broker",
               ValueType.count(1, 1_000_000_000).orOff(0),
               0)
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Lines per broker and day; a connection has two. Further ones are added up once a"
                   + " minute. `0` means `off`.");

@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -15,100 +15,81 @@ import org.beaconrelay.app.values.PerService;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.server.settings.AddressRange;
 import org.jspecify.annotations.Nullable;
 
-/// The reader of `--service` and of the options for single services. It checks that they fit
-/// together.
-public final class BridgeServices {
-  private BridgeServices() {}
+/// The option `--service`, with the options for single services.
+///
+/// @param services without their health checks, which need a client certificate. Empty if
+///   `--service` has problems.
+/// @param healthChecks by the names that brokers call the services
+/// @param hasTlsCheck whether a URL of `--health-check` begins with `https`
+/// @param callers the networks of `--caller-addresses`
+public record BridgeServices(
+    List<NamedService> services,
+    Map<String, URI> healthChecks,
+    boolean hasTlsCheck,
+    List<AddressRange> callers) {
 
-  /// @return null if there are problems
-  public static @Nullable List<NamedService> read(OptionValues values) {
-    List<NamedService> services = values.find(BridgeOptions.SERVICES);
-    String fault = services == null ? null : faultOf(services);
-    if (fault != null) {
-      values.refuse(BridgeOptions.SERVICES, fault);
-      return null;
-    }
-    return services;
-  }
-
-  /// Applies `--send-proxy` and `--service-test`.
-  ///
-  /// @param services null if they have problems, and so is the result
-  public static @Nullable List<NamedService> withOptions(
-      OptionValues values, @Nullable List<NamedService> services) {
-    Map<String, Integer> versions = byName(values, BridgeOptions.SEND_PROXY, services);
-    Map<String, Boolean> tests = byName(values, BridgeOptions.SERVICE_TEST, services);
-    Predicate<InetAddress> callers =
-        callers(values, versions.values().stream().anyMatch(version -> version != 0));
-    if (services == null) {
-      return null;
-    }
+  public static BridgeServices parse(OptionReader in) {
+    List<NamedService> plain = parsePlain(in);
+    Map<String, Integer> versions = byName(in, BridgeOptions.SEND_PROXY, plain);
+    Map<String, Boolean> tests = byName(in, BridgeOptions.SERVICE_TEST, plain);
+    List<AddressRange> callers =
+        callers(in, versions.values().stream().anyMatch(version -> version != 0));
+    Networks networks = new Networks(Set.copyOf(callers));
     List<NamedService> complete = new ArrayList<>();
-    for (NamedService service : services) {
+    for (NamedService service : plain) {
       int version = versions.getOrDefault(service.offeredName(), versions.getOrDefault("", 0));
       complete.add(
           new NamedService(
               service.name(),
               service.address(),
-              version == 0 ? null : new CallerProxyHeader(version, callers),
+              version == 0 ? null : new CallerProxyHeader(version, networks),
               tests.getOrDefault(service.offeredName(), tests.getOrDefault("", true)),
               /* health= */ null));
     }
-    return List.copyOf(complete);
+    List<HealthUrl> checks = in.get(BridgeOptions.HEALTH_CHECKS);
+    return new BridgeServices(
+        List.copyOf(complete),
+        match(checks, plain, in),
+        checks.stream().anyMatch(HealthUrl::hasTls),
+        callers);
   }
 
-  /// The `--max-connections` of all services together.
-  public static int commonLimit(OptionValues values) {
-    return givenCommonLimit(values).orElse(EndpointOptions.DEFAULT_CONNECTION_COUNT);
-  }
-
-  /// Empty unless the user has set `--max-connections` without the name of a service.
-  public static Optional<Integer> givenCommonLimit(OptionValues values) {
-    if (!values.isGiven(BridgeOptions.MAX_CONNECTIONS)) {
-      return Optional.empty();
+  /// Only `--service`.
+  public static List<NamedService> parsePlain(OptionReader in) {
+    List<NamedService> services = in.list(BridgeOptions.SERVICES);
+    String fault = faultOf(services);
+    if (fault != null) {
+      in.refuse(BridgeOptions.SERVICES, fault);
+      return List.of();
     }
-    return values.get(BridgeOptions.MAX_CONNECTIONS).stream()
-        .filter(given -> given.service().isEmpty())
-        .map(PerService::value)
-        .findFirst();
+    return services;
   }
 
-  /// The `--max-connections` of single services, by the names that brokers call them.
-  public static Map<String, Integer> limits(
-      OptionValues values, @Nullable List<NamedService> services) {
-    Map<String, Integer> limits = byName(values, BridgeOptions.MAX_CONNECTIONS, services);
-    limits.remove("");
-    int common = commonLimit(values);
-    limits.forEach(
-        (name, limit) -> {
-          if (limit > common) {
-            values.warn(
-                "max-connections %s=%d has no effect: all services together have %d. Add a higher value without a name"
-                    .formatted(name, limit, common));
-          }
-        });
-    return Map.copyOf(limits);
+  /// The `--max-connections` of these services.
+  public ServiceLimits parseLimits(OptionReader in) {
+    Map<String, Integer> limits = byName(in, BridgeOptions.MAX_CONNECTIONS, services);
+    int common =
+        Objects.requireNonNullElse(limits.remove(""), EndpointOptions.DEFAULT_CONNECTION_COUNT);
+    return new ServiceLimits(common, Map.copyOf(limits));
   }
 
   /// @return the values by service; the empty name stands for all services
   private static <T> Map<String, T> byName(
-      OptionValues values,
-      Option<List<PerService<T>>> option,
-      @Nullable List<NamedService> services) {
-    List<String> names =
-        services == null ? null : services.stream().map(NamedService::offeredName).toList();
+      OptionReader in, Option<List<PerService<T>>> option, List<NamedService> services) {
+    List<String> names = services.stream().map(NamedService::offeredName).toList();
     Map<String, T> byName = new HashMap<>();
-    for (PerService<T> given : values.get(option)) {
+    for (PerService<T> given : in.get(option)) {
       String name = given.service();
       if (byName.put(name, given.value()) != null) {
-        values.refuse(
+        in.refuse(
             option,
             "has two values for %s: remove one".formatted(name.isEmpty() ? "all services" : name));
-      } else if (!name.isEmpty() && names != null && !names.contains(name)) {
-        values.refuse(
+      } else if (!name.isEmpty() && !names.isEmpty() && !names.contains(name)) {
+        in.refuse(
             option,
             "%s is none of the services: write %s in front of ="
                 .formatted(name, String.join(" or ", names)));
@@ -117,19 +98,18 @@ public final class BridgeServices {
     return byName;
   }
 
-  private static Predicate<InetAddress> callers(OptionValues values, boolean sendsHeaders) {
-    List<AddressRange> ranges = values.get(BridgeOptions.CALLER_ADDRESSES);
+  private static List<AddressRange> callers(OptionReader in, boolean sendsHeaders) {
+    List<AddressRange> ranges = in.get(BridgeOptions.CALLER_ADDRESSES);
     boolean isMistyped =
-        values.isGiven(BridgeOptions.SEND_PROXY)
-            && values.again().find(BridgeOptions.SEND_PROXY) == null;
+        in.isGiven(BridgeOptions.SEND_PROXY) && in.values().find(BridgeOptions.SEND_PROXY) == null;
     if (sendsHeaders && ranges.isEmpty()) {
-      values.refuse(
+      in.refuse(
           BridgeOptions.SEND_PROXY,
           "needs the networks of the callers: add --caller-addresses, such as 10.0.0.0/8");
     } else if (!sendsHeaders && !ranges.isEmpty() && !isMistyped) {
-      values.refuse(BridgeOptions.CALLER_ADDRESSES, "has no effect without --send-proxy v1 or v2");
+      in.refuse(BridgeOptions.CALLER_ADDRESSES, "has no effect without --send-proxy v1 or v2");
     }
-    return new Networks(Set.copyOf(ranges));
+    return ranges;
   }
 
   /// A record, so that a reload can tell whether it has changed.
@@ -140,14 +120,13 @@ public final class BridgeServices {
     }
   }
 
-  /// @return by the names that brokers call the services
-  public static Map<String, URI> healthChecks(
-      OptionValues values, @Nullable List<NamedService> services) {
-    List<HealthUrl> checks = values.get(BridgeOptions.HEALTH_CHECKS);
-    if (services == null) {
+  /// Finds the service of each check.
+  public static Map<String, URI> match(
+      List<HealthUrl> checks, List<NamedService> services, Findings findings) {
+    if (services.isEmpty()) {
       return Map.of();
     }
-    Map<String, URI> byName = new LinkedHashMap<>();
+    Map<String, URI> byName = new HashMap<>();
     for (HealthUrl check : checks) {
       Optional<String> name =
           services.stream()
@@ -155,17 +134,17 @@ public final class BridgeServices {
               .map(NamedService::offeredName)
               .findFirst();
       if (name.isEmpty()) {
-        values.refuse(
+        findings.refuse(
             BridgeOptions.HEALTH_CHECKS,
             "%s is for none of the services: write a name of --service and = in front of the URL"
                 .formatted(check));
       } else if (byName.put(name.get(), check.url()) != null) {
-        values.refuse(
+        findings.refuse(
             BridgeOptions.HEALTH_CHECKS,
             "the service %s has two checks: remove one".formatted(name.get()));
       }
     }
-    return byName;
+    return Map.copyOf(byName);
   }
 
   private static boolean isFor(HealthUrl check, NamedService service, boolean isOnlyOne) {

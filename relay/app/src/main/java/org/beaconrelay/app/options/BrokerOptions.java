@@ -1,9 +1,5 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.GIVES_ACCESS;
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_RELOAD;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.OptionGroup.CONNECTIONS;
 import static org.beaconrelay.app.options.OptionGroup.IDENTITY;
 import static org.beaconrelay.app.options.OptionGroup.TIMES;
@@ -27,7 +23,6 @@ public final class BrokerOptions {
 
   public static final Option<List<Listener>> LISTEN =
       ALL.addRequired(CONNECTIONS, "listen", ServiceAddresses.LISTENERS)
-          .applies(AT_RELOAD, GIVES_ACCESS)
           .help(
               "Address for callers, `HOST:PORT` or `unix:PATH`, and the name of its service, as in"
                   + " `127.0.0.1:8200=vault`. Anyone who reaches it reaches the service: bind it to"
@@ -36,19 +31,16 @@ public final class BrokerOptions {
 
   public static final Option<Set<PosixFilePermission>> SOCKET_MODE =
       ALL.addDerived(CONNECTIONS, "socket-mode", FileModes.TYPE, "umask")
-          .applies(AT_RELOAD, GIVES_ACCESS)
           .help(
               "Permissions of Unix sockets in `--listen`, such as `660`. Callers need write"
                   + " permission.");
 
   public static final Option<String> SOCKET_GROUP =
       ALL.add(CONNECTIONS, "socket-group", ValueType.of("GROUP", text -> text, text -> text))
-          .applies(AT_RELOAD, GIVES_ACCESS)
           .help("Group of the Unix sockets. The broker's user must be a member.");
 
   public static final Option<String> INVITE =
       ALL.add(IDENTITY, "invite", ValueType.of("@FILE", text -> text, _ -> "(hidden)").secret())
-          .applies(AT_START, GIVES_ACCESS)
           .help(
               "File with the invitation from `beacon invite`. It provides the relay's address and a"
                   + " certificate. Its text is refused on the command line, which other users can"
@@ -57,7 +49,6 @@ public final class BrokerOptions {
 
   public static final Option<Path> TOKEN_FILE =
       ALL.add(IDENTITY, "token-file", ValueType.SECRET_FILE)
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Token of this pod or CI job, for `beacon invite --login`. A file is read for each"
                   + " certificate, a pipe only once.");
@@ -68,7 +59,6 @@ public final class BrokerOptions {
               "max-connections",
               EndpointOptions.CONNECTION_COUNT,
               EndpointOptions.DEFAULT_CONNECTION_COUNT)
-          .applies(AT_RELOAD, NO_ACCESS)
           .help("Open connections. Further ones wait, and are reset if none ends in time.");
 
   public static final Option<Duration> WAIT_TIMEOUT =
@@ -77,7 +67,6 @@ public final class BrokerOptions {
               "wait-timeout",
               ValueType.time(Duration.ofMillis(1), MAX_WAIT_TIMEOUT),
               Duration.ofSeconds(30))
-          .applies(AT_START, NO_ACCESS)
           .help("How long a connection waits for a bridge before it is reset. Cannot be `off`.");
 
   private BrokerOptions() {}

@@ -21,37 +21,26 @@ public record CertificateFiles(Path chain, Path key) {
   /// The files and their content.
   public record Content(CertificateFiles files, KeyedCertificate certificate) {}
 
-  /// Reads the files that were given for two options.
-  ///
-  /// @return null if there are problems, or one of the two is not given
-  public static @Nullable Content read(
-      OptionValues values, Option<Path> chainOption, Option<Path> keyOption) {
-    return read(values, chainOption, values.find(chainOption), keyOption, values.find(keyOption));
-  }
-
   /// Reads two files, and reports problems under the names of two options.
   ///
-  /// @return null if there are problems, or one of the two is not given
+  /// @return null if there are problems, or one of the two is null
   public static @Nullable Content read(
-      OptionValues values,
+      Findings findings,
       Option<?> chainOption,
       @Nullable Path chainFile,
       Option<?> keyOption,
       @Nullable Path keyFile) {
     List<X509Certificate> chain =
-        chainFile == null
-            ? null
-            : values.readFile(chainOption, chainFile, CertificateFile::readChain);
-    PrivateKey key =
-        keyFile == null ? null : values.readFile(keyOption, keyFile, PrivateKeyFile::read);
+        findings.readFile(chainOption, chainFile, CertificateFile::readChain);
+    PrivateKey key = findings.readFile(keyOption, keyFile, PrivateKeyFile::read);
     if (keyFile != null) {
-      warnIfReadableByOthers(values::warn, "private key", keyFile);
+      warnIfReadableByOthers(findings::warn, "private key", keyFile);
     }
     if (chainFile == null || keyFile == null || chain == null || key == null) {
       return null;
     }
     KeyedCertificate certificate =
-        values.readFile(keyOption, keyFile, _ -> KeyedCertificate.of(key, chain));
+        findings.readFile(keyOption, keyFile, _ -> KeyedCertificate.of(key, chain));
     return certificate == null
         ? null
         : new Content(new CertificateFiles(chainFile, keyFile), certificate);
@@ -59,10 +48,11 @@ public record CertificateFiles(Path chain, Path key) {
 
   /// Reads the CAs in the file of an option.
   ///
-  /// @return null if there are problems, or it is not given
+  /// @return null if there are problems, or the file is null
   public static @Nullable List<X509Certificate> authorities(
-      OptionValues values, Option<Path> option) {
-    return values.read(option, file -> CertificateFile.readAuthorities(file, values::warn));
+      Findings findings, Option<Path> option, @Nullable Path file) {
+    return findings.read(
+        option, file, path -> CertificateFile.readAuthorities(path, findings::warn));
   }
 
   /// Reads them again.
@@ -75,7 +65,7 @@ public record CertificateFiles(Path chain, Path key) {
   }
 
   /// Reads a file, and puts its name in front of a problem.
-  public static <T> T adviceOn(Path file, OptionValues.Reader<Path, T> reader)
+  public static <T> T adviceOn(Path file, Findings.Reader<Path, T> reader)
       throws BadValueException {
     try {
       return reader.read(file);
@@ -86,7 +76,7 @@ public record CertificateFiles(Path chain, Path key) {
 
   /// Warns if every user of the host can read a secret: the file itself, and its directory.
   ///
-  /// @param secret what is in the file
+  /// @param secret the noun for its content
   public static void warnIfReadableByOthers(Consumer<String> warnings, String secret, Path file) {
     try {
       Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());

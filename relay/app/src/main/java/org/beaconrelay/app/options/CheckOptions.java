@@ -1,7 +1,5 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.OptionGroup.CONFIGURATION;
 
 import java.nio.file.Path;
@@ -21,14 +19,12 @@ public final class CheckOptions {
               CONFIGURATION,
               "tls-name",
               PerService.listOf(HostPorts.HOST).labelled("[SERVICE=]HOST"))
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Also test that the service's TLS certificate is valid for this name. With several"
                   + " services, write `vault=vault.example.com`.");
 
   public static final Option<Path> TLS_CA =
       ALL.addDerived(CONFIGURATION, "tls-ca", ValueType.FILE, "CA certificates of the host")
-          .applies(AT_START, NO_ACCESS)
           .help("CAs (PEM) for `--tls-name`. Without them, an unknown issuer is only a warning.");
 
   public static final Option<String> AS =
@@ -37,7 +33,6 @@ public final class CheckOptions {
               "as",
               ValueType.oneOf(List.of("broker", "bridge")),
               "`bridge` if there is a `--service`")
-          .applies(AT_START, NO_ACCESS)
           .help("Whose options these are.");
 
   public static final Option<Duration> TIMEOUT =
@@ -46,13 +41,10 @@ public final class CheckOptions {
               "timeout",
               ValueType.time(Duration.ofSeconds(1), Duration.ofHours(1)),
               Duration.ofMinutes(2))
-          .applies(AT_START, NO_ACCESS)
           .help("Time for the whole check. Hops without an answer then fail.");
 
   public static final Option<Boolean> JSON =
-      ALL.add(CONFIGURATION, "json", ValueType.SWITCH, false)
-          .applies(AT_START, NO_ACCESS)
-          .help("Print the result as JSON.");
+      ALL.add(CONFIGURATION, "json", ValueType.SWITCH, false).help("Print the result as JSON.");
 
   /// The options that only `beacon check` has.
   public static final List<Option<?>> OWN = List.of(TLS_NAMES, TLS_CA, AS, TIMEOUT, JSON);

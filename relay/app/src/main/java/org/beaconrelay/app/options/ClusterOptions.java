@@ -1,8 +1,5 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.GIVES_ACCESS;
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.Option.Data.ADDS_DATA;
 import static org.beaconrelay.app.options.Option.Data.ADDS_KEY;
 import static org.beaconrelay.app.options.OptionGroup.REPLICAS;
@@ -22,40 +19,40 @@ public final class ClusterOptions {
 
   public static final Option<Optional<InetSocketAddress>> LISTEN =
       ALL.add(REPLICAS, "cluster-listen", ListenAddresses.TYPE.optional(), Optional.empty())
-          .applies(AT_START, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Address for the other replicas, such as `10.0.0.1:7800`. Uses the next port too. Let"
                   + " only replicas reach them.");
 
   public static final Option<List<MemberName>> PEERS =
       ALL.add(REPLICAS, "cluster-peers", MemberNames.TYPE.list())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "The other replicas, by default at the port of `--cluster-listen`. The list may"
                   + " include this replica.");
 
   public static final Option<MemberName> DNS =
       ALL.add(REPLICAS, "cluster-dns", MemberNames.TYPE.labelled("NAME"))
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Instead of `--cluster-peers`: a name with the addresses of all replicas, such as a"
                   + " headless Kubernetes Service.");
 
   public static final Option<Path> CERT =
       ALL.add(REPLICAS, "cluster-cert", ValueType.FILE)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Certificate (PEM) for TLS clients and servers, with a DNS name that all replicas"
                   + " share. Reloaded when it changes.");
 
   public static final Option<Path> KEY =
       ALL.add(REPLICAS, "cluster-key", ValueType.SECRET_FILE)
-          .applies(AT_START, NO_ACCESS, ADDS_KEY)
+          .data(ADDS_KEY)
           .help("Key of `--cluster-cert`: PEM, unencrypted.");
 
   public static final Option<Path> CA =
       ALL.add(REPLICAS, "cluster-ca", ValueType.FILE)
-          .applies(AT_START, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("CAs (PEM) of the replicas' certificates. Reloaded when it changes.");
 
   private ClusterOptions() {}

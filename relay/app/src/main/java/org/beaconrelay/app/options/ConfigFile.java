@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.base.text.TypedText;
@@ -22,57 +21,44 @@ public final class ConfigFile {
   /// A running service reads no file that has grown by more, because that could fill its heap.
   static final long MAX_GROWTH_BYTES = 1 << 20;
 
-  private final OptionSet options;
+  private final OptionValues values;
 
   /// The lines against which a change of an overridden option counts. They come from the start, or
   /// from the last reload at which they agreed with the override.
   private final Map<Option<?>, Setting> settled;
 
-  private final OptionSources sources;
-  private final Setting config;
   private final Path path;
   private final long maxBytes;
 
-  private ConfigFile(
-      OptionSet options,
-      Map<Option<?>, Setting> settled,
-      OptionSources sources,
-      Setting config,
-      Path path) {
-    this.options = options;
+  private ConfigFile(OptionValues values, Map<Option<?>, Setting> settled, Path path) {
+    this.values = values;
     this.settled = settled;
-    this.sources = sources;
-    this.config = config;
     this.path = path;
     this.maxBytes = path.toFile().length() + MAX_GROWTH_BYTES;
   }
 
   /// @return null without a file, and for a pipe, which can be read only once
-  static @Nullable ConfigFile of(OptionSet options, OptionSources sources) {
-    Setting config = sources.given().get(OptionSet.CONFIG);
-    if (config == null) {
-      return null;
-    }
-    try {
-      Path path = OptionSet.CONFIG.type().parse(config.text());
-      return Files.isRegularFile(path)
-          ? new ConfigFile(options, sources.lines(), sources, config, path)
-          : null;
-    } catch (BadValueException _) {
-      return null; // reading the options has reported it
-    }
+  public static @Nullable ConfigFile of(OptionValues values) {
+    Path path = values.find(OptionSet.CONFIG);
+    return path != null && Files.isRegularFile(path)
+        ? new ConfigFile(values, values.lines, path)
+        : null;
   }
 
   public Path path() {
     return path;
   }
 
+  public OptionValues values() {
+    return values;
+  }
+
   /// Reads the file again.
   ///
-  /// @return the sources as a restart would get them
+  /// @return a reader of the values that a restart would get
   /// @throws BadValueException if the file cannot be read or parsed, or looks cut off. Its advice
   ///   has no text of the file but names of options: even an unknown key can be a pasted secret.
-  OptionSources read(Consumer<String> warnings) throws BadValueException {
+  public OptionReader read() throws BadValueException {
     try {
       path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
       if (!Files.isRegularFile(path)) {
@@ -85,46 +71,25 @@ public final class ConfigFile {
       throw new BadValueException("it cannot be read: " + IoProblems.text(e));
     }
     Problems problems = new Problems();
-    Map<Option<?>, Setting> lines = PropertiesFile.read(options, config, problems, warnings);
+    OptionValues next = ConfigText.addTo(values, problems);
     if (!problems.isEmpty()) {
       throw new BadValueException(
           "it has errors, which --check-config shows. The first: " + problems.lines().getFirst());
     }
-    requireWhole(lines);
-    return new OptionSources(sources.given(), lines);
-  }
-
-  /// Refuses a file that a job may still be writing, because defaults can give more access. This
-  /// check comes first: a later one can advise a restart, and a restart would accept the file.
-  private void requireWhole(Map<Option<?>, Setting> lines) throws BadValueException {
-    if (lines.isEmpty() && !sources.lines().isEmpty()) {
+    // A job may still be writing the file, and defaults can give more access.
+    if (next.lines.isEmpty() && !values.lines.isEmpty()) {
       throw new BadValueException(
           "it has become empty. Reload when it is complete. To go back to the defaults, keep one"
               + " line, such as log-level=info");
     }
-    // By its key, so that a bridge or broker does not load the options of a relay.
-    Option<?> allowFrom = options.find(Option::key, "allow-from");
-    if (allowFrom != null && !sources.given().containsKey(allowFrom)) {
-      Setting next = lines.get(allowFrom);
-      if (hasNetworks(sources.lines().get(allowFrom))
-          && !hasNetworks(next)
-          && (next == null || !next.text().equalsIgnoreCase("off"))) {
-        throw new BadValueException(
-            "it has no network in \"allow-from\" any more, so the relay would accept everybody. If"
-                + " you want that, write allow-from=off");
-      }
-    }
-  }
-
-  private static boolean hasNetworks(@Nullable Setting allowFrom) {
-    return allowFrom != null && !allowFrom.text().matches("(?i)0|off");
+    return new OptionReader(next, problems);
   }
 
   /// The options that have another value in `other`.
   public List<Option<?>> differences(ConfigFile other) {
-    return options.all().stream()
-        .filter(each -> !sources.given().containsKey(each))
-        .filter(each -> differ(each, sources.lines(), other.sources.lines()))
+    return values.options.all().stream()
+        .filter(
+            each -> !values.isOverridden(each) && differ(each, values.lines, other.values.lines))
         .toList();
   }
 
@@ -132,27 +97,27 @@ public final class ConfigFile {
   /// Each has the name of that flag or variable.
   public Map<Option<?>, String> overriddenChanges() {
     Map<Option<?>, String> changes = new LinkedHashMap<>();
-    for (Option<?> option : options.all()) {
-      Setting given = sources.given().get(option);
+    for (Option<?> option : values.options.all()) {
+      Setting given = values.given.get(option);
       if (given != null
-          && differ(option, sources.lines(), settled)
-          && differ(option, sources.lines(), sources.given())) {
+          && differ(option, values.lines, settled)
+          && differ(option, values.lines, values.given)) {
         changes.put(option, given.place());
       }
     }
     return changes;
   }
 
-  ConfigFile with(OptionSources next) {
+  /// The same file with the values of a [#read].
+  public ConfigFile with(OptionValues next) {
     Map<Option<?>, Setting> lines = new HashMap<>(settled);
-    next.lines()
-        .forEach(
-            (option, line) -> {
-              if (!differ(option, next.lines(), next.given())) {
-                lines.put(option, line);
-              }
-            });
-    return new ConfigFile(options, lines, next, config, path);
+    next.lines.forEach(
+        (option, line) -> {
+          if (!differ(option, next.lines, next.given)) {
+            lines.put(option, line);
+          }
+        });
+    return new ConfigFile(next, lines, path);
   }
 
   private static boolean differ(
@@ -160,7 +125,7 @@ public final class ConfigFile {
     return !parts(option, one.get(option)).equals(parts(option, other.get(option)));
   }
 
-  /// Compares texts, because parsing one can ask DNS, and formatting one hides its password.
+  /// Compares texts, so that a bad value counts as a change too.
   private static List<String> parts(Option<?> option, @Nullable Setting setting) {
     if (setting == null) {
       return List.of();

@@ -1,9 +1,5 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.GIVES_ACCESS;
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_RELOAD;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.OptionGroup.ADMIN_PORT;
 import static org.beaconrelay.app.options.OptionGroup.IDENTITY;
 import static org.beaconrelay.app.options.OptionGroup.LIMITS;
@@ -13,9 +9,7 @@ import static org.beaconrelay.app.options.OptionGroup.TIMES;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.values.HostPorts;
@@ -35,30 +29,25 @@ public final class EndpointOptions {
 
   public static final Option<List<HostPort>> RELAYS =
       ALL.addRequired(RELAY, "relay", HostPorts.TYPE.list())
-          .applies(AT_RELOAD, NO_ACCESS)
           .help("Address of the relay. A name with several addresses means several replicas.");
 
   public static final Option<List<String>> RELAY_PIN =
       ALL.add(RELAY, "relay-pin", Pins.TYPE.list())
-          .applies(AT_RELOAD, NO_ACCESS)
           .help(
               "Trust only the relay certificate with this SHA-256, from the relay's `ready` line.");
 
   public static final Option<Path> RELAY_CA =
       ALL.addDerived(RELAY, "relay-ca", ValueType.FILE, "CA certificates of the host")
-          .applies(AT_START, NO_ACCESS)
           .help(
               "CAs (PEM) for the relay's certificate, which must name the host in `--relay`."
                   + " Reloaded when it changes.");
 
   public static final Option<Boolean> RELAY_TLS =
       ALL.add(RELAY, "relay-tls", ValueType.ON_OFF, true)
-          .applies(AT_START, NO_ACCESS)
           .help("`off` is for a relay with `--tls off`, and shows info_hashes to the network.");
 
   public static final Option<Optional<HttpProxy>> PROXY =
       ALL.addDerived(RELAY, "proxy", HttpProxies.TYPE.optional(), "variable `HTTPS_PROXY`")
-          .applies(AT_START, NO_ACCESS)
           .help(
               "HTTP proxy to the relay: `http://USER:PASSWORD@HOST:PORT` (default port 80), or"
                   + " `off`. A login is refused on the command line, which other users can read."
@@ -66,7 +55,6 @@ public final class EndpointOptions {
 
   public static final Option<Path> KEPT_IDENTITY =
       ALL.add(IDENTITY, "identity", NewPaths.DIRECTORY)
-          .applies(AT_START, GIVES_ACCESS)
           .help(
               "Directory for an identity whose certificates renew themselves: a broker's key and"
                   + " certificate, or the bridge CA for `beacon invite`, which a bridge's first"
@@ -74,7 +62,6 @@ public final class EndpointOptions {
 
   public static final Option<List<Path>> CA =
       ALL.add(IDENTITY, "ca", ValueType.FILE.list())
-          .applies(AT_START, GIVES_ACCESS)
           .help(
               "Instead of `--identity`: certificate of the bridge CA, PEM or DER. Its SHA-256 is"
                   + " the info_hash. To serve two CAs, give a bridge `--ca`, `--cert` and `--key`"
@@ -82,7 +69,6 @@ public final class EndpointOptions {
 
   public static final Option<List<Path>> CERT =
       ALL.add(IDENTITY, "cert", ValueType.FILE.column())
-          .applies(AT_START, NO_ACCESS)
           .help(
               "This endpoint's certificate (PEM) from the bridge CA. A bridge needs the extended"
                   + " key usage serverAuth, a broker clientAuth, and neither both. Reloaded when it"
@@ -90,12 +76,10 @@ public final class EndpointOptions {
 
   public static final Option<List<Path>> KEY =
       ALL.add(IDENTITY, "key", ValueType.SECRET_FILE.column())
-          .applies(AT_START, NO_ACCESS)
           .help("Key of `--cert`: PEM, unencrypted; EC or RSA.");
 
   public static final Option<Boolean> SHOW_NAMES =
       ALL.add(IDENTITY, "show-names", ValueType.ON_OFF, false)
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Whether the relay may see names in `--cert`: a subjectAltName, or any subject but"
                   + " one hexadecimal common name. With `off`, such a certificate fails the relay's"
@@ -103,7 +87,6 @@ public final class EndpointOptions {
 
   public static final Option<Boolean> REQUIRE_POST_QUANTUM =
       ALL.add(IDENTITY, "require-post-quantum", ValueType.OPTIONAL_ON_OFF, false)
-          .applies(AT_START, GIVES_ACCESS)
           .help(
               "Whether the other end must use X25519MLKEM768, as every Beacon endpoint does. `off`"
                   + " also allows X25519 and P-256.");
@@ -122,21 +105,18 @@ public final class EndpointOptions {
               "buffer-memory",
               ValueType.size(MIN_BUFFER_MEMORY_BYTES, 1L << 40),
               "192MiB, or half of a smaller container")
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Memory for all buffers. Two thirds are for the data of connections, which slow down"
                   + " when that runs short.");
 
   public static final Option<Duration> DRAIN_TIMEOUT =
       ALL.add(TIMES, "drain-timeout", ValueType.TIME_OR_OFF, Duration.ofSeconds(30))
-          .applies(AT_START, NO_ACCESS)
           .help(
               "How long connections may continue after SIGTERM, SIGINT or a reload that withdraws"
                   + " their access. Then, or at a second SIGTERM or SIGINT, they are reset.");
 
   public static final Option<Duration> DRAIN_IDLE_TIMEOUT =
       ALL.add(TIMES, "drain-idle-timeout", ValueType.TIME_OR_OFF, Duration.ZERO)
-          .applies(AT_START, NO_ACCESS)
           .help(
               "During a drain, reset connections that are idle for so long. Connection pools then"
                   + " do not delay the stop, but long polls and open transactions end too.");
@@ -147,32 +127,16 @@ public final class EndpointOptions {
               "finish-timeout",
               ValueType.time(Duration.ZERO, Durations.MAX),
               Duration.ofHours(24))
-          .applies(AT_START, NO_ACCESS)
           .help(
               "How long connections may continue in the old process after `systemctl restart` or an"
                   + " upgrade.");
 
   public static final Option<Optional<InetSocketAddress>> ADMIN =
       ALL.add(ADMIN_PORT, "admin", ListenAddresses.TYPE.optional(), Optional.empty())
-          .applies(AT_START, NO_ACCESS)
           .help(
               "Admin port (HTTP) for probes, metrics and `beacon status`, such as `127.0.0.1:9444`."
                   + " Other hosts get only probes and metrics. Port 0 picks a free port; the"
                   + " `ready` line shows it.");
 
   private EndpointOptions() {}
-
-  /// The relay options that a bridge passes on to its brokers, with `relays` as `--relay`.
-  public static Map<String, String> passedOn(OptionValues values, List<HostPort> relays) {
-    Map<String, String> options = new LinkedHashMap<>();
-    options.put(RELAYS.key(), RELAYS.type().format(relays));
-    List<String> pins = values.find(RELAY_PIN);
-    if (pins != null) {
-      options.put(RELAY_PIN.key(), String.join(",", pins));
-    }
-    if (!values.get(RELAY_TLS)) {
-      options.put(RELAY_TLS.key(), "off");
-    }
-    return options;
-  }
 }

@@ -21,13 +21,13 @@ public final class InvitationText {
   ///
   /// @throws PkiException if the file cannot be read; the message does not contain its name, which
   ///   may be an invitation
-  public static String of(String value, OptionValues values) throws PkiException {
+  public static String of(String value, Findings findings) throws PkiException {
     Path file = fileOf(value);
     if (file == null) {
       return value;
     }
     String text = read(file);
-    CertificateFiles.warnIfReadableByOthers(values::warn, "invitation", file);
+    CertificateFiles.warnIfReadableByOthers(findings::warn, "invitation", file);
     return text;
   }
 

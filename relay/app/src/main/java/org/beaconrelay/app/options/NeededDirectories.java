@@ -14,26 +14,26 @@ public final class NeededDirectories {
   private NeededDirectories() {}
 
   /// For a directory that the start creates if it is missing.
-  public static void requireCreatable(OptionValues values, Option<?> option, Path directory) {
+  public static void requireCreatable(Findings findings, Option<?> option, Path directory) {
     Path path = directory.toAbsolutePath();
     for (Path parent = path.getParent();
         parent != null && !exists(path) && !isLeftToUnit(path);
         parent = path.getParent()) {
       path = parent;
     }
-    requireWritable(values, option, path);
+    requireWritable(findings, option, path);
   }
 
   /// For a directory that has to exist.
-  public static void requireWritable(OptionValues values, Option<?> option, Path directory) {
+  public static void requireWritable(Findings findings, Option<?> option, Path directory) {
     if (isLeftToUnit(directory)) {
       return;
     }
     if (!Files.isDirectory(directory)) {
-      values.refuseUnavailable(
+      findings.refuseUnavailable(
           option, directory + " is not a directory. Create one, or give another path");
     } else if (!Files.isWritable(directory)) {
-      values.refuseUnavailable(
+      findings.refuseUnavailable(
           option,
           "%s cannot create files in %s. Check its permissions, and that it is not mounted read-only"
               .formatted(FileRights.ownUser(), directory));

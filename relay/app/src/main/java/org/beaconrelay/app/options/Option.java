@@ -1,11 +1,12 @@
 package org.beaconrelay.app.options;
 
 import java.util.Locale;
+import java.util.Objects;
 import org.beaconrelay.app.values.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// An option of a command that runs as a service: a flag, an environment variable, or a line of the
-/// file in `--config`.
+/// file in `--config`. Its place in a [RoleConfig] says when a new value takes effect.
 ///
 /// @param key its name in the file: `max-wait`
 /// @param defaultValue null if the option has no fixed default
@@ -17,27 +18,10 @@ public record Option<T>(
     ValueType<T> type,
     @Nullable T defaultValue,
     String defaultText,
-    Applies applies,
-    Access access,
     Data data,
     String help) {
-  /// When a new value takes effect.
-  public enum Applies {
-    AT_START,
-    /// Also on SIGHUP, in the running process.
-    AT_RELOAD
-  }
-
-  /// Whether the option decides who can reach what. A bridge or broker that was replaced ends when
-  /// the process that serves no longer gives all of its access. Relays, limits and timeouts open no
-  /// service to anybody.
-  public enum Access {
-    NO_ACCESS,
-    GIVES_ACCESS
-  }
-
-  /// Whether the option gives a relay data that `beacon disclose` has to name. What a file adds
-  /// beyond its name also needs a row in `HeldData`.
+  /// Whether the option gives a relay data that `beacon disclose` has to name. The content of a
+  /// file also needs a row in `HeldData`.
   public enum Data {
     /// It chooses one of a few fixed values.
     NO_DATA,
@@ -56,6 +40,11 @@ public record Option<T>(
     return defaultText.equals(REQUIRED);
   }
 
+  /// @param given null for the fixed default
+  public T orDefault(@Nullable T given) {
+    return given == null ? Objects.requireNonNull(defaultValue, key) : given;
+  }
+
   /// The name on the command line: `--max-wait`.
   public String flag() {
     return "--" + key;
@@ -69,12 +58,6 @@ public record Option<T>(
   /// What is written on the command line: `--max-wait TIME`.
   public String usage() {
     return (flag() + " " + type.label()).strip();
-  }
-
-  public String meaning() {
-    return help
-        + (type.isList() ? " Repeatable." : "")
-        + (applies == Applies.AT_RELOAD ? " Reloadable." : "");
   }
 
   /// A key stands for one setting. So `beacon check` can read a value as a bridge or as a broker

@@ -33,7 +33,7 @@ public final class OptionFlags {
   }
 
   /// Reads them, together with the environment and the file of `--config`.
-  public static OptionValues read(
+  public static OptionReader read(
       OptionSet options, ParseResult arguments, Map<String, String> environment) {
     Map<Option<?>, String> flags = new HashMap<>();
     for (Option<?> option : options.all()) {
@@ -42,6 +42,6 @@ public final class OptionFlags {
         flags.put(option, String.join(",", matched.stringValues()));
       }
     }
-    return new OptionValues(options, flags, environment);
+    return OptionReader.load(options, flags, environment);
   }
 }

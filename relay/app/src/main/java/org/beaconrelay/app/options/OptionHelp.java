@@ -2,6 +2,7 @@ package org.beaconrelay.app.options;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.WrappedText;
 import picocli.CommandLine.Help;
@@ -16,17 +17,27 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// format, which the class-data archive accepts only if they are not linked.
 ///
 /// @param ofService the options of a service; empty for a command with annotations
-public record OptionHelp(List<Option<?>> ofService) implements IHelpSectionRenderer {
+/// @param isReloadable whether a reload applies an option
+public record OptionHelp(List<Option<?>> ofService, Predicate<Option<?>> isReloadable)
+    implements IHelpSectionRenderer {
   private static final int COLUMN = 31;
   private static final int WIDTH = 80;
+
+  public OptionHelp(List<Option<?>> options) {
+    this(options, _ -> false);
+  }
 
   /// An option, as help and docs/reference.md show it.
   ///
   /// @param name the option with its value: `--max-wait TIME`
   /// @param defaultText may be empty
   public record Entry(String name, String meaning, String defaultText) {
-    public static Entry of(Option<?> option) {
-      return new Entry(option.usage(), option.meaning(), option.defaultText());
+    public static Entry of(Option<?> option, boolean isReloadable) {
+      String meaning =
+          option.help()
+              + (option.type().isList() ? " Repeatable." : "")
+              + (isReloadable ? " Reloadable." : "");
+      return new Entry(option.usage(), meaning, option.defaultText());
     }
 
     static Entry of(PositionalParamSpec argument) {
@@ -58,7 +69,9 @@ public record OptionHelp(List<Option<?>> ofService) implements IHelpSectionRende
           lines,
           help,
           group.heading,
-          ofService.stream().filter(option -> option.group() == group).map(Entry::of));
+          ofService.stream()
+              .filter(option -> option.group() == group)
+              .map(option -> Entry.of(option, isReloadable.test(option))));
     }
     CommandSpec command = help.commandSpec();
     add(lines, help, "Arguments", command.positionalParameters().stream().map(Entry::of));

@@ -1,9 +1,7 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_RELOAD;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.Option.Data.ADDS_DATA;
+import static org.beaconrelay.app.options.Option.Data.NOT_FOR_RELAYS;
 import static org.beaconrelay.app.options.Option.Data.NO_DATA;
 import static org.beaconrelay.app.options.OptionGroup.CONFIGURATION;
 
@@ -18,35 +16,29 @@ import org.jspecify.annotations.Nullable;
 /// The options of a command, in the order in which they are listed. It is complete when the class
 /// that declares the options is initialized.
 public final class OptionSet {
-  /// The first part of an option. The compiler asks for the other two.
+  /// An option that still lacks its help.
   record Declaration<T>(
       OptionSet set,
       OptionGroup group,
       String key,
       ValueType<T> type,
       @Nullable T defaultValue,
-      String defaultText) {
-    /// For an option that no relay takes.
-    WithoutHelp<T> applies(Option.Applies when, Option.Access access) {
-      return applies(when, access, Option.Data.NOT_FOR_RELAYS);
+      String defaultText,
+      Option.Data data) {
+
+    /// Each option of a relay needs this.
+    Declaration<T> data(Option.Data kind) {
+      return new Declaration<>(set, group, key, type, defaultValue, defaultText, kind);
     }
 
-    WithoutHelp<T> applies(Option.Applies when, Option.Access access, Option.Data data) {
-      return sentences -> {
-        Option<T> option =
-            new Option<>(
-                group, key, type, defaultValue, defaultText, when, access, data, sentences);
-        set.own.add(option);
-        return option;
-      };
-    }
-  }
-
-  interface WithoutHelp<T> {
     /// Adds the option to its set.
     ///
     /// @param sentences backticks enclose what users type
-    Option<T> help(String sentences);
+    Option<T> help(String sentences) {
+      Option<T> option = new Option<>(group, key, type, defaultValue, defaultText, data, sentences);
+      set.own.add(option);
+      return option;
+    }
   }
 
   private static final OptionSet OF_ALL_SERVICES = new OptionSet();
@@ -58,7 +50,7 @@ public final class OptionSet {
               "log-level",
               ValueType.oneOf(List.of(LogLevel.values())),
               LogLevel.INFO)
-          .applies(AT_RELOAD, NO_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help("Least severe level to write to standard error.");
 
   /// Where the packages keep the files for [#CONFIG].
@@ -67,13 +59,13 @@ public final class OptionSet {
   public static final Option<Path> CONFIG =
       OF_ALL_SERVICES
           .add(CONFIGURATION, "config", ValueType.FILE)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Properties file (UTF-8) with options, such as `drain-timeout=1m`.");
 
   public static final Option<Boolean> CHECK_CONFIG =
       OF_ALL_SERVICES
           .add(CONFIGURATION, "check-config", ValueType.SWITCH, false)
-          .applies(AT_START, NO_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help("Check the configuration, print the result, and exit.");
 
   private final List<Option<?>> own = new ArrayList<>();
@@ -90,7 +82,7 @@ public final class OptionSet {
 
   <T> Declaration<T> add(OptionGroup group, String key, ValueType<T> type, T defaultValue) {
     String defaultText = "`" + type.format(defaultValue) + "`";
-    return new Declaration<>(this, group, key, type, defaultValue, defaultText);
+    return new Declaration<>(this, group, key, type, defaultValue, defaultText, NOT_FOR_RELAYS);
   }
 
   /// Adds an option without a default.
@@ -101,7 +93,7 @@ public final class OptionSet {
   /// Adds an option whose default depends on something else.
   <T> Declaration<T> addDerived(
       OptionGroup group, String key, ValueType<T> type, String defaultText) {
-    return new Declaration<>(this, group, key, type, null, defaultText);
+    return new Declaration<>(this, group, key, type, null, defaultText, NOT_FOR_RELAYS);
   }
 
   <T> Declaration<T> addRequired(OptionGroup group, String key, ValueType<T> type) {
@@ -120,6 +112,11 @@ public final class OptionSet {
     List<Option<?>> all = new ArrayList<>(own);
     all.addAll(OF_ALL_SERVICES.own);
     return all;
+  }
+
+  /// The index in [#all], or -1 for the options of all services.
+  int position(Option<?> option) {
+    return own.indexOf(option);
   }
 
   /// Finds an option by one of its names.

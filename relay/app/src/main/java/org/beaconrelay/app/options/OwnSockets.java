@@ -18,11 +18,11 @@ public final class OwnSockets {
   /// @param isDual whether `0.0.0.0` and `[::]` each take both IPv4 and IPv6
   private record Wanted(Option<?> option, SocketAddress address, boolean isDual) {}
 
-  private final OptionValues values;
+  private final Findings findings;
   private final List<Wanted> sockets = new ArrayList<>();
 
-  public OwnSockets(OptionValues values) {
-    this.values = values;
+  public OwnSockets(Findings findings) {
+    this.findings = findings;
   }
 
   /// Adds a socket of `--listen`, and refuses it if another one has its address.
@@ -38,8 +38,8 @@ public final class OwnSockets {
   private void claim(Wanted next) {
     for (Wanted other : sockets) {
       if (covers(next, other.address()) || covers(other, next.address())) {
-        values.refuse(
-            values.isGiven(next.option()) ? next.option() : other.option(),
+        findings.refuse(
+            findings.isGiven(next.option()) ? next.option() : other.option(),
             "cannot listen on both %s and %s: change one of them"
                 .formatted(describe(other), describe(next)));
       }
@@ -74,7 +74,7 @@ public final class OwnSockets {
         try (Socket trial = new Socket()) {
           trial.bind(new InetSocketAddress(ip.getAddress(), 0));
         } catch (IOException e) {
-          values.refuseUnavailable(
+          findings.refuseUnavailable(
               socket.option(),
               "cannot listen on %s: %s. Choose an address of this host"
                   .formatted(Addresses.format(ip), IoProblems.text(e)));

@@ -1,59 +1,35 @@
 package org.beaconrelay.app.options;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.base.files.IoProblems;
-import org.beaconrelay.base.text.TextEncoding;
 import org.beaconrelay.base.text.TypedText;
 
-/// The options in the file of `--config`.
+/// The parser of the file of `--config`.
 final class PropertiesFile {
-  /// An invitation, or a URL with a password. The same options can also name a file or a host.
-  private static final Pattern SECRET = Pattern.compile("beacon(join)?1_|\\A[^:]*+:(?s:.*)@");
-
-  /// Enough for 150,000 lines of `deny-from`.
-  static final int MAX_BYTES = 4 << 20;
-
   private final OptionSet options;
   private final Path path;
   private final Problems problems;
-  private final Consumer<String> warnings;
   private final Map<Option<?>, List<Setting>> settings = new HashMap<>();
   private final Map<Option<?>, Integer> lines = new HashMap<>();
 
-  private PropertiesFile(
-      OptionSet options, Path path, Problems problems, Consumer<String> warnings) {
+  private PropertiesFile(OptionSet options, Path path, Problems problems) {
     this.options = options;
     this.path = path;
     this.problems = problems;
-    this.warnings = warnings;
   }
 
-  /// @param config the value of `--config`
-  static Map<Option<?>, Setting> read(
-      OptionSet options, Setting config, Problems problems, Consumer<String> warnings) {
-
-    try {
-      Path path = OptionSet.CONFIG.type().parse(config.text());
-      PropertiesFile file = new PropertiesFile(options, path, problems, warnings);
-      PropertiesText.read(file.text()).forEach(file::add);
-      return file.settings.entrySet().stream()
-          .collect(Collectors.toMap(Map.Entry::getKey, each -> joined(each.getValue())));
-    } catch (BadValueException e) {
-      problems.add(config.label(OptionSet.CONFIG), e.advice());
-      return Map.of();
-    }
+  /// @param path only for messages
+  static Map<Option<?>, Setting> parse(
+      OptionSet options, Path path, String text, Problems problems) {
+    PropertiesFile file = new PropertiesFile(options, path, problems);
+    PropertiesText.read(text).forEach(file::add);
+    return file.settings.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, each -> joined(each.getValue())));
   }
 
   /// One value from all lines of an option, with the place of the last.
@@ -61,30 +37,6 @@ final class PropertiesFile {
     return lines.size() == 1
         ? lines.getFirst()
         : lines.getLast().with(lines.stream().map(Setting::text).collect(Collectors.joining(",")));
-  }
-
-  /// @return an empty text if there is a problem
-  private String text() {
-    try (InputStream in = Files.newInputStream(path)) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        problems.add(
-            "file " + path, "is larger than %d MiB: shorten it".formatted(MAX_BYTES >> 20));
-        return "";
-      }
-      String text = TextEncoding.decode(bytes);
-      int unknown = text.indexOf(TextEncoding.UNKNOWN);
-      if (unknown < 0) {
-        return text;
-      }
-      long line = text.substring(0, unknown).lines().count();
-      problems.add(
-          "file %s line %d".formatted(path, Math.max(1, line)),
-          "is not UTF-8 text: save the file as UTF-8");
-    } catch (IOException e) {
-      problems.add("file " + path, "cannot be read: " + IoProblems.text(e));
-    }
-    return "";
   }
 
   private void add(PropertiesText.Entry entry) {
@@ -114,11 +66,8 @@ final class PropertiesFile {
       return;
     }
     if (entry.hasOddEscape()) {
-      warnings.accept(
+      problems.warn(
           place + ": a backslash there is not part of the value. Write \\\\ where it should be");
-    }
-    if (option.type().isSecret() && SECRET.matcher(entry.value()).find()) {
-      CertificateFiles.warnIfReadableByOthers(warnings, "value of %s in".formatted(key), path);
     }
     Integer firstLine = lines.putIfAbsent(option, entry.line());
     if (firstLine == null || option.type().isList()) {

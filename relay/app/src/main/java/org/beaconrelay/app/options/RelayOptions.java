@@ -1,9 +1,5 @@
 package org.beaconrelay.app.options;
 
-import static org.beaconrelay.app.options.Option.Access.GIVES_ACCESS;
-import static org.beaconrelay.app.options.Option.Access.NO_ACCESS;
-import static org.beaconrelay.app.options.Option.Applies.AT_RELOAD;
-import static org.beaconrelay.app.options.Option.Applies.AT_START;
 import static org.beaconrelay.app.options.Option.Data.ADDS_DATA;
 import static org.beaconrelay.app.options.Option.Data.ADDS_KEY;
 import static org.beaconrelay.app.options.Option.Data.NO_DATA;
@@ -64,12 +60,12 @@ public final class RelayOptions {
               "listen",
               ListenAddresses.LIST,
               "`0.0.0.0:443`, and `[::]:443` where there is IPv6")
-          .applies(AT_START, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Address to accept links on. Port 0 picks a free port; the `ready` line shows it.");
 
   public static final Option<String> TLS =
       ALL.add(OUTER_TLS, "tls", ValueType.oneOf(List.of("self-signed", "off")), "self-signed")
-          .applies(AT_START, NO_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help(
               "Outer TLS, which hides announces. `self-signed` makes a new certificate at each"
                   + " start, unless `--identity` keeps it; the `ready` line shows its SHA-256."
@@ -77,27 +73,27 @@ public final class RelayOptions {
 
   public static final Option<Path> TLS_CERT =
       ALL.add(OUTER_TLS, "tls-cert", ValueType.FILE)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Certificate for outer TLS, instead of a self-signed one: PEM, leaf first. A key"
                   + " usage must include digitalSignature. Reloaded when it changes.");
 
   public static final Option<Path> TLS_KEY =
       ALL.add(OUTER_TLS, "tls-key", ValueType.SECRET_FILE)
-          .applies(AT_START, NO_ACCESS, ADDS_KEY)
+          .data(ADDS_KEY)
           .help(
               "Key of `--tls-cert`: PEM, unencrypted; EC or RSA. Endpoints do not accept Ed25519.");
 
   public static final Option<Path> IDENTITY =
       ALL.add(OUTER_TLS, "identity", NewPaths.DIRECTORY)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Directory that keeps the self-signed certificate, so that its pin survives a"
                   + " restart. Created if missing.");
 
   public static final Option<Boolean> REQUIRE_PROOF =
       ALL.add(OUTER_TLS, "require-proof", ValueType.OPTIONAL_ON_OFF, true)
-          .applies(AT_START, GIVES_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help(
               "Whether endpoints must prove that the bridge CA has certified them for their role."
                   + " With `off`, anyone who knows an info_hash can pose as its bridge and turn"
@@ -105,21 +101,21 @@ public final class RelayOptions {
 
   public static final Option<String> TRANSPORT =
       ALL.add(LINKS, "transport", ValueType.TRANSPORT, "auto")
-          .applies(AT_START, NO_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help(
               "Kernel interface. `auto` uses `io_uring` if the kernel allows it, otherwise"
                   + " `epoll`.");
 
   public static final Option<DataPath> DATA_PATH =
       ALL.add(BYTES, "data-path", ValueType.oneOf(List.of(DataPath.values())), DataPath.SPLICE)
-          .applies(AT_START, NO_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help(
               "`splice` moves bytes inside the kernel. `copy` uses the relay's memory, for hosts"
                   + " that forbid splice.");
 
   public static final Option<Integer> EVENT_LOOPS =
       ALL.addDerived(BYTES, "event-loops", ValueType.count(1, MAX_EVENT_LOOPS), "number of cores")
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Event loops, each with one thread and its own links.");
 
   public static final Option<Long> PIPE_SIZE =
@@ -128,7 +124,7 @@ public final class RelayOptions {
               "pipe-size",
               ValueType.size(4096, 1 << 30),
               (long) EngineSettings.DEFAULT_PIPE_SIZE_BYTES)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Capacity of each kernel pipe. The kernel may grant less.");
 
   public static final Option<Long> PIPE_BUDGET =
@@ -137,7 +133,7 @@ public final class RelayOptions {
               "pipe-budget",
               ValueType.size(64 << 10, 1L << 40),
               "derived from memory and pipe limits")
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Capacity of all pipes together.");
 
   public static final Option<Duration> HANDSHAKE_TIMEOUT =
@@ -146,17 +142,17 @@ public final class RelayOptions {
               "handshake-timeout",
               ValueType.TIME_OR_OFF,
               TimeoutSettings.DEFAULT.handshake())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Time from accept to the accepted announce, including outer TLS and proof.");
 
   public static final Option<Duration> MAX_WAIT =
       ALL.add(TIMES, "max-wait", ValueType.TIME_OR_OFF, TimeoutSettings.DEFAULT.maxWait())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Longest time that a link waits for a counterpart.");
 
   public static final Option<Duration> IDLE_TIMEOUT =
       ALL.add(TIMES, "idle-timeout", ValueType.TIME_OR_OFF, TimeoutSettings.DEFAULT.idle())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Reset a pair that is silent for so long. Keep it above `20s`: quiet tunnels still"
                   + " send a few bytes.");
@@ -167,12 +163,12 @@ public final class RelayOptions {
               "half-close-timeout",
               ValueType.TIME_OR_OFF,
               TimeoutSettings.DEFAULT.halfClose())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Reset a half-closed pair that is silent for so long.");
 
   public static final Option<Keepalive> KEEPALIVE =
       ALL.add(TIMES, "keepalive", Keepalives.TYPE, Keepalive.DEFAULT)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("TCP keepalive of every link: idle time, interval and number of probes.");
 
   public static final Option<Duration> USER_TIMEOUT =
@@ -181,7 +177,7 @@ public final class RelayOptions {
               "user-timeout",
               ValueType.time(Duration.ZERO, MAX_USER_TIMEOUT).orOff(Duration.ZERO),
               TimeoutSettings.DEFAULT.user())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "How long an endpoint may be silent while data waits for it. One that answers but"
                   + " does not read is never dropped; if it dies then, that can take four minutes"
@@ -193,19 +189,19 @@ public final class RelayOptions {
               "max-links",
               ValueType.count(2, Integer.MAX_VALUE),
               "derived from the descriptor limit and the memory")
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Open links. Further ones get RELAY_FULL.");
 
   public static final Option<Integer> MAX_LINKS_PER_ADDRESS =
       ALL.add(LIMITS, "max-links-per-address", LIMIT, LimitSettings.DEFAULT_MAX_LINKS_PER_ADDRESS)
-          .applies(AT_RELOAD, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Open links of one source (IPv4 address or IPv6 /64), without paired bridge links."
                   + " Further ones get ADDRESS_LIMIT.");
 
   public static final Option<Integer> MAX_PENDING =
       ALL.add(LIMITS, "max-pending", LIMIT, LimitSettings.DEFAULT_MAX_PENDING)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Links without an accepted announce. Further ones wait while the relay is busy with"
                   + " these; otherwise they get RELAY_FULL or a reset.");
@@ -216,14 +212,14 @@ public final class RelayOptions {
               "max-pending-per-address",
               LIMIT,
               LimitSettings.DEFAULT_MAX_PENDING_PER_ADDRESS)
-          .applies(AT_RELOAD, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "The same for one source. Further links get ADDRESS_LIMIT or a reset; see"
                   + " `--delay-bursts`.");
 
   public static final Option<Integer> MAX_WAITING_PER_HASH =
       ALL.add(LIMITS, "max-waiting-per-hash", LIMIT, LimitSettings.DEFAULT_MAX_WAITING_PER_HASH)
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Waiting bridge links of one info_hash. A further one replaces the oldest. If set, it"
                   + " limits waiting broker links too.");
@@ -234,14 +230,14 @@ public final class RelayOptions {
               "announce-rate-per-address",
               Numbers.RATE.orOff(LimitSettings.OFF),
               LimitSettings.DEFAULT_ANNOUNCE_RATE_PER_ADDRESS)
-          .applies(AT_RELOAD, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "New links per second of one source. Further ones get RATE_LIMITED or a reset; see"
                   + " `--delay-bursts`.");
 
   public static final Option<Boolean> DELAY_BURSTS =
       ALL.add(LIMITS, "delay-bursts", ValueType.OPTIONAL_ON_OFF, false)
-          .applies(AT_RELOAD, NO_ACCESS, NO_DATA)
+          .data(NO_DATA)
           .help(
               "At their defaults, `--max-pending-per-address` and `--announce-rate-per-address`"
                   + " delay links for up to 8 s before rejecting them. With `on`, values that you"
@@ -249,19 +245,19 @@ public final class RelayOptions {
 
   public static final Option<Long> BYTE_RATE_PER_PAIR =
       ALL.add(LIMITS, "byte-rate-per-pair", BYTE_RATE_LIMIT, 0L)
-          .applies(AT_RELOAD, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Bytes per second of one pair (a tunnel, which connections share), in each"
                   + " direction.");
 
   public static final Option<Long> BYTE_RATE =
       ALL.add(LIMITS, "byte-rate", BYTE_RATE_LIMIT, 0L)
-          .applies(AT_RELOAD, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Bytes per second of all pairs together, in each direction.");
 
   public static final Option<Optional<Path>> ALLOW_HASH_FILE =
       ALL.add(ACCESS, "allow-hash-file", ValueType.FILE.optional(), Optional.empty())
-          .applies(AT_START, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "The only info_hashes to accept, one per line, with optional `name=`, `byte-rate=`"
                   + " and `max-links=`; `#` starts a comment. Others get NOT_ALLOWED. Reloaded when"
@@ -269,24 +265,24 @@ public final class RelayOptions {
 
   public static final Option<List<AddressRange>> ALLOW_FROM =
       ALL.add(ACCESS, "allow-from", AddressRanges.LIST, List.of())
-          .applies(AT_RELOAD, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("The only networks to accept, such as `10.0.0.0/8`. Others get NOT_ALLOWED.");
 
   public static final Option<List<AddressRange>> DENY_FROM =
       ALL.add(ACCESS, "deny-from", AddressRanges.LIST, List.of())
-          .applies(AT_RELOAD, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help("Networks that get NOT_ALLOWED, even within `--allow-from`.");
 
   public static final Option<List<AddressRange>> PROXY_PROTOCOL_FROM =
       ALL.add(ACCESS, "proxy-protocol-from", AddressRanges.LIST, List.of())
-          .applies(AT_START, GIVES_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Networks of trusted proxies, whose links must start with a PROXY header (v1 or v2)"
                   + " with the source address.");
 
   public static final Option<Duration> DRAIN_TIMEOUT =
       ALL.add(TIMES, "drain-timeout", ValueType.TIME_OR_OFF, TimeoutSettings.DEFAULT.drain())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "How long pairs may continue after SIGTERM, SIGINT or the removal of their info_hash"
                   + " or source. Then they are reset.");
@@ -302,34 +298,34 @@ public final class RelayOptions {
               ListenAddresses.TYPE.optional(),
               Optional.of(
                   new InetSocketAddress(InetAddress.ofLiteral(ADMIN_HOST), ADMIN_PORT_NUMBER)))
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Admin port (HTTP), or `off`. Other hosts get only probes and metrics. Port 0 picks a"
                   + " free port; the `ready` line shows it.");
 
   public static final Option<Destination> CONNECTION_LOG =
       ALL.add(LOG, "connection-log", LogDestinations.OF_RELAY, new Destination.Off())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+          .data(ADDS_DATA)
           .help(
               "Write one JSON line for each closed link. The relay creates and rotates the file.");
 
   public static final Option<Privacy> LOG_ADDRESS =
-      ALL.add(LOG, "log-address", LogOptions.PRIVACY, Privacy.FULL)
-          .applies(AT_START, NO_ACCESS, NO_DATA)
+      ALL.add(LOG, "log-address", LogConfig.PRIVACY, Privacy.FULL)
+          .data(NO_DATA)
           .help(
               "How to log addresses: `truncated` keeps the network (/24 or /48), and a `pseudonym`"
                   + " changes daily.");
 
   public static final Option<Privacy> LOG_HASH =
-      ALL.add(LOG, "log-hash", LogOptions.PRIVACY, Privacy.FULL)
-          .applies(AT_START, NO_ACCESS, NO_DATA)
+      ALL.add(LOG, "log-hash", LogConfig.PRIVACY, Privacy.FULL)
+          .data(NO_DATA)
           .help(
               "How to log info_hashes: `truncated` keeps 8 hex digits, and a `pseudonym` changes"
                   + " daily. Only `full` logs the names of teams.");
 
   public static final Option<Duration> RETENTION =
-      ALL.add(LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
-          .applies(AT_START, NO_ACCESS, ADDS_DATA)
+      ALL.add(LOG, "retention", LogConfig.RETENTION, Retention.DEFAULT.atMost())
+          .data(ADDS_DATA)
           .help("Maximum age of records in a log file. `0` or `off` keeps them forever.");
 
   private RelayOptions() {}

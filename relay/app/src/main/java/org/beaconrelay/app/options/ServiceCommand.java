@@ -2,7 +2,6 @@ package org.beaconrelay.app.options;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
@@ -15,7 +14,7 @@ import picocli.CommandLine.ParseResult;
 
 /// A command that runs until SIGTERM or SIGINT, and takes its options from the command line, the
 /// environment and a file. It has no annotations, because reflection would slow down its start.
-public abstract class ServiceCommand implements Subcommand {
+public abstract class ServiceCommand<C extends RoleConfig> implements Subcommand {
   private static final List<String> SOURCES =
       List.of(
           "",
@@ -38,11 +37,8 @@ public abstract class ServiceCommand implements Subcommand {
 
   private final String name;
   private final OptionSet options;
-  private final @Nullable Option<Destination> jsonLog;
 
-  /// @param jsonLog the option for its log of JSON lines; null if it has none
-  protected ServiceCommand(String name, OptionSet options, @Nullable Option<Destination> jsonLog) {
-    this.jsonLog = jsonLog;
+  protected ServiceCommand(String name, OptionSet options) {
     this.name = name;
     this.options = options;
   }
@@ -52,19 +48,22 @@ public abstract class ServiceCommand implements Subcommand {
   /// @return examples
   protected abstract List<String> describe(UsageMessageSpec usage);
 
-  /// Reads the configuration.
+  /// See [RoleConfig].
+  public abstract C parse(OptionReader in);
+
+  /// Checks the host, and reads the files that the options name.
   ///
-  /// @return null or not usable if `values` has problems afterwards
-  protected abstract @Nullable CheckedRole configure(OptionValues values);
+  /// @return null or not usable if `findings` has problems afterwards
+  protected abstract @Nullable CheckedRole check(C config, Purpose purpose, Findings findings);
 
   /// The number of event loops, unless the limit on tasks is too low for it.
-  protected int wantedEventLoops(OptionValues values) {
+  protected int wantedEventLoops(C config) {
     return Runtime.getRuntime().availableProcessors();
   }
 
   /// Fits the thread pools to the limit on tasks. Call it before the first virtual thread or event
   /// loop is created.
-  private void fitThreads(OptionValues values) {
+  private void fitThreads(C config, Findings findings) {
     TaskLimit limit = TaskLimit.read();
     int cores = Runtime.getRuntime().availableProcessors();
     int usable = limit.usableOf(cores);
@@ -73,9 +72,9 @@ public abstract class ServiceCommand implements Subcommand {
         System.getProperties().putIfAbsent(property, String.valueOf(usable));
       }
     }
-    int wanted = wantedEventLoops(values);
+    int wanted = wantedEventLoops(config);
     if (limit.maxTasks() < TaskLimit.neededFor(wanted)) {
-      values.warn(
+      findings.warn(
           "the limit of %d tasks (pids.max, TasksMax or ulimit -u) is too low for %d event loops, so the default is %d. Raise it to %d"
               .formatted(limit.maxTasks(), wanted, usable, TaskLimit.neededFor(wanted)));
     }
@@ -92,33 +91,48 @@ public abstract class ServiceCommand implements Subcommand {
         .footer(footer.toArray(String[]::new))
         .exitCodeList(UsageMessageSpec.keyValuesMap(EXIT_CODES))
         .sectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionHelp(options.all()));
+        .put(
+            UsageMessageSpec.SECTION_KEY_OPTION_LIST,
+            new OptionHelp(options.all(), this::isReloadable));
     return spec;
+  }
+
+  public boolean isReloadable(Option<?> option) {
+    return OptionReader.reloadableBy(this::parse).contains(option);
   }
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    OptionValues values = OptionFlags.read(options, arguments, terminal.environment());
-    boolean checkOnly = values.get(OptionSet.CHECK_CONFIG);
-    Terminal log = checkOnly ? terminal : terminal.ofService(values.get(OptionSet.LOG_LEVEL));
-    values.warnOfOverriddenLines();
-    fitThreads(values);
+    OptionReader in = OptionFlags.read(options, arguments, terminal.environment());
+    ConfigFile file = ConfigFile.of(in.values());
+    boolean checkOnly = in.get(OptionSet.CHECK_CONFIG);
+    warnOfOverriddenLines(in.values(), in);
+    C config = parse(in);
+
+    Terminal log = checkOnly ? terminal : terminal.ofService(config.logLevel());
+    fitThreads(config, in);
     HostNames.prepare(log);
-    CheckedRole service = configure(values);
-    Destination records =
-        checkOnly || jsonLog == null
-            ? null
-            : values.read(jsonLog, LogDestinations::requireDirectory);
-    if (service == null || !values.problems().isEmpty()) {
-      values.problems().lines().forEach(log::complain);
-      return values.problems().exitCode();
+    CheckedRole role = check(config, checkOnly ? Purpose.CHECK_CONFIG : Purpose.START, in);
+    if (role == null || !in.problems().isEmpty()) {
+      in.problems().lines().forEach(log::complain);
+      return in.problems().exitCode();
     }
-    values.warnings().forEach(log::warn);
+    in.warnings().forEach(log::warn);
     if (checkOnly) {
-      log.announce(values.line());
+      log.announce(in.line());
       return ExitCode.OK;
     }
-    boolean needsOut = records != null && records.isStandardOutput();
-    return service.run(values.line(), needsOut ? log.withoutOut() : log);
+    return role.run(in, file, log);
+  }
+
+  private void warnOfOverriddenLines(OptionValues values, Findings findings) {
+    for (Option<?> option : options.all()) {
+      Setting given = values.given.get(option);
+      if (given != null && values.lines.containsKey(option)) {
+        findings.warn(
+            "file %s key %s has no effect: %s overrides it"
+                .formatted(values.text(OptionSet.CONFIG), option.key(), given.place()));
+      }
+    }
   }
 }

@@ -20,14 +20,18 @@ public record Setting(String text, String origin, String place) {
     return new Setting(part, origin, place);
   }
 
-  /// The start of a message about this value. Of a secret option, it shows only the name of a file
+  /// The start of a message about a value. Of a secret option, it shows only the name of a file
   /// that exists.
-  String label(Option<?> option) {
-    boolean isFile = option.type().label().equals(ValueType.FILE.label());
-    boolean isSecret = option.type().isSecret();
-    if (isFile && (isSecret ? !new File(text).exists() : SecretText.isIn(text))) {
-      return place + " (not shown, as it may be a secret in place of a file name)";
+  record Label(Option<?> option, Setting setting) {
+    @Override
+    public String toString() {
+      String text = setting.text;
+      boolean isFile = option.type().label().equals(ValueType.FILE.label());
+      boolean isSecret = option.type().isSecret();
+      if (isFile && (isSecret ? !new File(text).exists() : SecretText.isIn(text))) {
+        return setting.place + " (not shown, as it may be a secret in place of a file name)";
+      }
+      return setting.place + (isSecret && !isFile ? "" : " " + Quoted.withoutPassword(text));
     }
-    return isSecret && !isFile ? place : place + " " + Quoted.withoutPassword(text);
   }
 }

@@ -1,101 +1,89 @@
 package org.beaconrelay.app.reload;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.ConfigFile;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.RoleConfig;
 import org.beaconrelay.app.reload.Reloadable.Preparation;
 import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.terminal.KeyValueLine;
-import org.beaconrelay.app.terminal.LogLevel;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.base.text.Quoted;
 import org.beaconrelay.base.threads.Change;
 import org.jspecify.annotations.Nullable;
 
-/// The reload of `--config`. It reads the values of all parts, then prepares all, and then commits
-/// all. So a mistake anywhere in the file changes nothing.
+/// The reload of `--config`. It parses the file as a start does, prepares all parts that differ,
+/// and then commits all. So a mistake anywhere in the file changes nothing.
 ///
 /// Each user of the host can read the status. So a refusal names options, and only the log quotes
 /// their values.
 ///
-/// **Thread:** confined to one, except for [#inUse].
-public final class ConfigReload implements Reloader.Options {
+/// **Thread:** confined to one, except for [#config] and [#values].
+public final class ConfigReload<C extends RoleConfig> implements Reloader.Options {
   /// A file that was not applied.
   private record Refusal(ConfigFile file, BadValueException why) {}
 
+  private record InUse<C>(ConfigFile file, C config) {}
+
   private final String role;
-  private final List<Reloadable> parts;
+  private final Reloadable<C> process;
   private final Change.FollowUp onApplied;
   private final Terminal terminal;
-  private volatile OptionValues inUse;
+
+  private volatile InUse<C> inUse;
 
   /// The last one, so that the status keeps its cause until the file changes.
   private @Nullable Refusal refusal;
 
-  /// @param values those of the start
-  /// @param parts in the order in which they are prepared. Those that test and wait come first, so
-  ///   that a new port is bound only for a moment if the reload fails.
+  /// @param config the configuration of the start, from `file`
   /// @param onApplied runs first after each commit, and at a reload that changes nothing
   public ConfigReload(
       String role,
-      OptionValues values,
-      List<Reloadable> parts,
+      ConfigFile file,
+      C config,
+      Reloadable<C> process,
       Change.FollowUp onApplied,
       Terminal terminal) {
     this.role = role;
-    this.inUse = values;
-    this.parts = new ArrayList<>(parts);
-    this.parts.add(new Reloadable(List.of(OptionSet.LOG_LEVEL), this::readLogLevel));
+    this.inUse = new InUse<>(file, config);
+    this.process = process;
     this.onApplied = onApplied;
     this.terminal = terminal;
   }
 
-  private Preparation readLogLevel(OptionValues next) {
-    LogLevel level = next.get(OptionSet.LOG_LEVEL);
-    return change -> change.onCommit(() -> terminal.logLevel().set(level));
+  /// The configuration that the process runs with.
+  public C config() {
+    return inUse.config;
   }
 
-  private static ConfigFile fileOf(OptionValues values) {
-    return requireNonNull(values.configFile());
-  }
-
-  /// A copy of the values that the process runs with. Any thread.
-  public OptionValues inUse() {
-    return inUse.again();
-  }
-
-  /// Lets SIGHUP apply the file, if there is one.
-  public void addTo(Reloader reloader) {
-    if (inUse.configFile() != null) {
-      reloader.watchOptions(this);
-    }
+  /// The texts of [#config].
+  public OptionValues values() {
+    return inUse.file.values();
   }
 
   @Override
   public Path file() {
-    return fileOf(inUse).path();
+    return inUse.file.path();
   }
 
   @Override
   public void requireApplied() throws BadValueException {
-    OptionValues next = read();
+    ConfigFile next = inUse.file.with(read().values());
     List<Option<?>> changed = changes(next);
     if (changed.isEmpty()) {
-      requireNotOverridden(fileOf(next));
+      requireNotOverridden(next);
       return;
     }
-    if (refusal != null && refusal.file().differences(fileOf(next)).isEmpty()) {
+    if (refusal != null && refusal.file().differences(next).isEmpty()) {
       throw refusal.why();
     }
     throw notApplied("it changes %s. Reload the %s".formatted(quoted(changed), role));
@@ -103,34 +91,39 @@ public final class ConfigReload implements Reloader.Options {
 
   @Override
   public List<String> apply(Predicate<Runnable> gate) throws BadValueException {
-    OptionValues next = read();
-    List<Option<?>> changed = changes(next);
+    OptionReader in = read();
+    ConfigFile file = inUse.file.with(in.values());
+    List<Option<?>> changed = changes(file);
     refusal = null;
     try (Change change = new Change()) {
       change.afterCommit(onApplied);
       if (changed.isEmpty()) {
-        inUse = next; // an overridden line may have changed
-        return change.followUp(); // what the last reload has left undone must not pass now
+        inUse = new InUse<>(file, config()); // an overridden line may have changed
+        return change.followUp(); // work that the last reload has left undone must not pass now
       }
-      prepare(next, changed, change);
-      change.onCommit(() -> inUse = next);
+      C next = process.parse(in);
+      List<Preparation> steps = process.check(config(), next, in);
+      requireNoProblems(in, changed);
+      prepare(steps, change);
+      change.onCommit(() -> terminal.logLevel().set(next.logLevel()));
+      change.onCommit(() -> inUse = new InUse<>(file, next));
       if (!gate.test(change::commit)) {
         throw notApplied("this process stops, or another one takes over");
       }
-      next.warnings().forEach(terminal::warn);
+      in.warnings().forEach(terminal::warn);
       List<String> undone = change.followUp();
       String names = changed.stream().map(Option::key).collect(Collectors.joining(","));
       terminal.announce(new KeyValueLine("reload").add("changed", names));
       return undone;
     } catch (BadValueException e) {
-      refusal = new Refusal(fileOf(next), e);
+      refusal = new Refusal(file, e);
       throw e;
     }
   }
 
   @Override
   public void requireNotOverridden() throws BadValueException {
-    requireNotOverridden(fileOf(inUse));
+    requireNotOverridden(inUse.file);
   }
 
   private void requireNotOverridden(ConfigFile file) throws BadValueException {
@@ -149,19 +142,21 @@ public final class ConfigReload implements Reloader.Options {
     }
   }
 
-  private OptionValues read() throws BadValueException {
+  private OptionReader read() throws BadValueException {
     try {
-      return inUse.readFileAgain();
+      OptionReader next = inUse.file.read();
+      process.requireWhole(values(), next.values());
+      return next;
     } catch (BadValueException e) {
       throw notApplied(e.advice());
     }
   }
 
   /// @throws BadValueException if one of them needs a restart
-  private List<Option<?>> changes(OptionValues next) throws BadValueException {
-    List<Option<?>> changed = fileOf(inUse).differences(fileOf(next));
-    List<Option<?>> fixed =
-        changed.stream().filter(option -> option.applies() == Option.Applies.AT_START).toList();
+  private List<Option<?>> changes(ConfigFile next) throws BadValueException {
+    List<Option<?>> changed = inUse.file.differences(next);
+    List<Option<?>> fixed = new ArrayList<>(changed);
+    fixed.removeAll(OptionReader.reloadableBy(process::parse));
     if (!fixed.isEmpty()) {
       throw notApplied(
           "it changes %s, which a reload cannot do. Restart the %s".formatted(quoted(fixed), role));
@@ -169,27 +164,20 @@ public final class ConfigReload implements Reloader.Options {
     return changed;
   }
 
-  private void prepare(OptionValues next, List<Option<?>> changed, Change change)
+  private void requireNoProblems(Findings findings, List<Option<?>> changed)
       throws BadValueException {
-    List<Reloadable> concerned =
-        parts.stream().filter(part -> !Collections.disjoint(part.options(), changed)).toList();
-    if (!concerned.stream()
-        .flatMap(part -> part.options().stream())
-        .toList()
-        .containsAll(changed)) {
-      throw new IllegalStateException("no part reloads one of " + quoted(changed));
-    }
-    List<Preparation> preparations =
-        concerned.stream().map(part -> part.reader().apply(next)).toList();
-    if (!next.problems().isEmpty()) {
-      next.problems().lines().forEach(terminal::complain);
-      List<Option<?>> faulty = next.faulty().isEmpty() ? changed : next.faulty();
+    if (!findings.problems().isEmpty()) {
+      findings.problems().lines().forEach(terminal::complain);
+      List<Option<?>> faulty = findings.faulty().isEmpty() ? changed : findings.faulty();
       throw notApplied(
           "it has errors in %s, which the log and --check-config show".formatted(quoted(faulty)));
     }
+  }
+
+  private void prepare(List<Preparation> steps, Change change) throws BadValueException {
     try {
-      for (Preparation preparation : preparations) {
-        preparation.prepare(change);
+      for (Preparation step : steps) {
+        step.prepare(change);
       }
     } catch (IOException e) {
       throw notApplied(String.valueOf(e.getMessage()));

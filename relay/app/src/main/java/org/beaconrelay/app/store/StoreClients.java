@@ -7,10 +7,14 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.CertificateFiles;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.app.values.HealthUrl;
 import org.beaconrelay.base.net.Urls;
 import org.beaconrelay.base.pki.CertificateFile;
 import org.beaconrelay.base.pki.PkiException;
@@ -22,7 +26,7 @@ import org.beaconrelay.identity.store.StoreLogin;
 import org.beaconrelay.identity.store.StoreTls;
 import org.jspecify.annotations.Nullable;
 
-/// The reader of the [StoreOptions]. It creates a client, but does not connect to the store.
+/// Creates the client for a [StoreConfig]. It reads files, but does not connect to the store.
 public final class StoreClients {
   /// Short, because a bridge retries by itself.
   private static final Duration BRIDGE_TIMEOUT = Duration.ofSeconds(5);
@@ -30,96 +34,58 @@ public final class StoreClients {
   /// A command has one attempt, and its first request includes the start of TLS in a new JVM.
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final List<Option<?>> LOGIN_OPTIONS =
-      List.of(StoreOptions.TOKEN_FILE, StoreOptions.ROLE, StoreOptions.JWT_FILE);
-  private static final String NO_LOGIN =
-      "needs a login: add --store-token-file, or --store-role and --store-jwt-file";
-
   private StoreClients() {}
 
+  /// @return null if there are problems
+  public static @Nullable KvEngine ofBridge(
+      StoreConfig config, ClientCertificate own, Findings findings) {
+    return engine(config, method(config.login(), findings), own, BRIDGE_TIMEOUT, findings);
+  }
+
+  /// For a command that takes only the store's options. Without a login among them, it uses the
+  /// login of the [StoreShell].
+  ///
   /// @return null if no store is given, or there are problems
-  public static @Nullable KvEngine ofBridge(OptionValues values, ClientCertificate own) {
-    if (!hasStore(values)) {
+  public static @Nullable KvEngine ofCommand(OptionReader in) {
+    URI address = in.values().find(StoreOptions.ADDRESS);
+    boolean usesShell = in.isGiven(StoreOptions.ADDRESS) && !StoreConfig.Login.isGiven(in);
+    Credential token = usesShell ? StoreShell.token(in) : null;
+    if (token != null) {
+      StoreShell.addSettings(in, address == null || address.getScheme().equals("https"));
+    } else if (usesShell) {
+      in.refuse(
+          StoreOptions.ADDRESS,
+          StoreConfig.NO_LOGIN + ". Or run `bao login`, or set BAO_TOKEN or VAULT_TOKEN");
+    }
+    StoreConfig config = StoreConfig.parse(in);
+    if (config == null) {
       return null;
     }
-    if (!hasLogin(values)) {
-      values.refuse(StoreOptions.ADDRESS, NO_LOGIN);
-    }
-    return engine(values, method(values), own, BRIDGE_TIMEOUT);
-  }
-
-  /// Like [#ofBridge], but without a login in the options, it uses that of the [StoreShell].
-  public static @Nullable KvEngine ofCommand(OptionValues values) {
-    if (!hasStore(values)) {
-      return null;
-    }
-    ClientCertificate own = ClientCertificates.read(values);
-    if (hasLogin(values)) {
-      return engine(values, method(values), own, COMMAND_TIMEOUT);
-    }
-    Credential token = StoreShell.token(values);
-    if (token == null) {
-      values.refuse(
-          StoreOptions.ADDRESS, NO_LOGIN + ". Or run `bao login`, or set BAO_TOKEN or VAULT_TOKEN");
-      return engine(values, null, own, COMMAND_TIMEOUT);
-    }
-    StoreShell.addSettings(values, !isPlain(values.again().find(StoreOptions.ADDRESS)));
-    return engine(values, new StoreLogin.Token(token), own, COMMAND_TIMEOUT);
-  }
-
-  /// Whether the store's certificate needs a CA of the host.
-  public static boolean usesHostCas(OptionValues values) {
-    URI address = values.find(StoreOptions.ADDRESS);
-    return address != null && !isPlain(address) && !values.isGiven(StoreOptions.CA);
-  }
-
-  private static boolean hasStore(OptionValues values) {
-    values.show(StoreOptions.CA, "host"); // until a file is read
-    if (!values.isGiven(StoreOptions.ADDRESS)) {
-      for (Option<?> option : StoreOptions.options()) {
-        if (!ClientCertificates.OPTIONS.contains(option)) { // a health check uses them too
-          values.refuse(option, "has no effect without --identity-store");
-        }
-      }
-    }
-    return values.isGiven(StoreOptions.ADDRESS);
-  }
-
-  private static boolean hasLogin(OptionValues values) {
-    return LOGIN_OPTIONS.stream().anyMatch(values::isGiven);
-  }
-
-  private static boolean isPlain(@Nullable URI address) {
-    return address != null && address.getScheme().equals("http");
+    boolean hasTlsServer =
+        config.place().hasTls()
+            || in.values().get(BridgeOptions.HEALTH_CHECKS).stream().anyMatch(HealthUrl::hasTls);
+    ClientCertificate own = ClientCertificateConfig.parse(in, hasTlsServer).load(hasTlsServer, in);
+    StoreLogin.Method method =
+        token == null ? method(config.login(), in) : new StoreLogin.Token(token);
+    return engine(config, method, own, COMMAND_TIMEOUT, in);
   }
 
   private static @Nullable KvEngine engine(
-      OptionValues values,
+      StoreConfig config,
       StoreLogin.@Nullable Method method,
       ClientCertificate own,
-      Duration timeout) {
-    URI address = values.find(StoreOptions.ADDRESS);
-    String mount = values.get(StoreOptions.MOUNT);
-    String path = values.get(StoreOptions.PATH);
-    String namespace = values.find(StoreOptions.NAMESPACE);
-    String name = values.find(StoreOptions.SERVER_NAME);
-    Authorities authorities = authorities(values);
-    if (isPlain(address)) {
-      values.refuse(StoreOptions.CA, "has no effect with http://");
-      values.refuse(StoreOptions.SERVER_NAME, "has no effect with http://");
-    }
+      Duration timeout,
+      Findings findings) {
+    StoreConfig.Place place = config.place();
+    URI address = place.address();
+    Authorities authorities = authorities(config.ca(), findings);
     if (address == null || authorities == null || method == null) {
       return null;
     }
-    String peer = name == null ? Urls.server(address).host() : name;
+    String peer = Objects.requireNonNullElse(config.serverName(), Urls.server(address).host());
     return KvEngine.of(
         new KvEngine.Settings(
-            address,
-            namespace,
-            mount,
-            path,
-            timeout,
-            isPlain(address) ? null : StoreShell.proxy(values)),
+            address, place.namespace(), place.mount(), place.path(), timeout, config.proxy()),
         method,
         () -> {
           try {
@@ -138,12 +104,13 @@ public final class StoreClients {
   }
 
   /// Loads the CAs once at the start, so that a wrong file is an error of the configuration.
-  private static @Nullable Authorities authorities(OptionValues values) {
-    if (values.isGiven(StoreOptions.CA)) {
-      return values.read(
+  private static @Nullable Authorities authorities(@Nullable Path ca, Findings findings) {
+    if (findings.isGiven(StoreOptions.CA)) {
+      return findings.read(
           StoreOptions.CA,
+          ca,
           file -> {
-            List<X509Certificate> first = CertificateFile.readAuthorities(file, values::warn);
+            List<X509Certificate> first = CertificateFile.readAuthorities(file, findings::warn);
             boolean isPipe = Credential.isPipe(file);
             // The file is read again and again, so only the first read warns.
             return () -> isPipe ? first : CertificateFile.readAuthorities(file, _ -> {});
@@ -153,7 +120,7 @@ public final class StoreClients {
       HostAuthorities.load();
       return HostAuthorities::load;
     } catch (IOException | GeneralSecurityException e) {
-      values.refuse(StoreOptions.ADDRESS, cannotLoad(e));
+      findings.refuse(StoreOptions.ADDRESS, cannotLoad(e));
       return null;
     }
   }
@@ -162,29 +129,23 @@ public final class StoreClients {
     return "the CA certificates cannot be loaded: " + e.getMessage();
   }
 
-  private static StoreLogin.@Nullable Method method(OptionValues values) {
-    Credential token = credential(values, StoreOptions.TOKEN_FILE, "token");
-    String role = values.find(StoreOptions.ROLE);
-    Credential jwt = credential(values, StoreOptions.JWT_FILE, "JWT");
-    String mount = values.get(StoreOptions.LOGIN);
-    if (values.isGiven(StoreOptions.TOKEN_FILE)) {
-      for (Option<?> option :
-          List.of(StoreOptions.ROLE, StoreOptions.JWT_FILE, StoreOptions.LOGIN)) {
-        values.refuse(option, "cannot be combined with --store-token-file: remove one of them");
-      }
-      return token == null ? null : new StoreLogin.Token(token);
+  private static StoreLogin.@Nullable Method method(StoreConfig.Login login, Findings findings) {
+    Credential token = credential(StoreOptions.TOKEN_FILE, login.tokenFile(), "token", findings);
+    Credential jwt = credential(StoreOptions.JWT_FILE, login.jwtFile(), "JWT", findings);
+    if (token != null) {
+      return new StoreLogin.Token(token);
     }
-    values.requireTogether(StoreOptions.ROLE, StoreOptions.JWT_FILE);
-    return role == null || jwt == null ? null : new StoreLogin.JwtRole(mount, role, jwt);
+    return login.role() == null || jwt == null
+        ? null
+        : new StoreLogin.JwtRole(login.mount(), login.role(), jwt);
   }
 
   private static @Nullable Credential credential(
-      OptionValues values, Option<Path> option, String kind) {
-    Path file = values.find(option);
+      Option<Path> option, @Nullable Path file, String kind, Findings findings) {
     if (file == null) {
       return null;
     }
-    CertificateFiles.warnIfReadableByOthers(values::warn, kind, file);
+    CertificateFiles.warnIfReadableByOthers(findings::warn, kind, file);
     return Credential.ofFile(option.flag(), file);
   }
 }

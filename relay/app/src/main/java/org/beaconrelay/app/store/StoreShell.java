@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
@@ -28,8 +29,8 @@ public final class StoreShell {
   private StoreShell() {}
 
   /// @return null if the shell has none
-  static @Nullable Credential token(OptionValues values) {
-    Map<String, String> environment = values.environment();
+  static @Nullable Credential token(Findings findings) {
+    Map<String, String> environment = findings.values().environment();
     String variable = variable("TOKEN", environment);
     if (variable != null) {
       return Credential.ofVariable(variable, environment.getOrDefault(variable, ""));
@@ -43,7 +44,7 @@ public final class StoreShell {
       if (pathVariable == null && (!file.isAbsolute() || !Files.exists(file))) {
         return null;
       }
-      CertificateFiles.warnIfReadableByOthers(values::warn, "token", file);
+      CertificateFiles.warnIfReadableByOthers(findings::warn, "token", file);
       return Credential.ofFile(pathVariable == null ? "~/" + TOKEN_FILE : pathVariable, file);
     } catch (InvalidPathException _) {
       return null; // no file can be there
@@ -51,19 +52,18 @@ public final class StoreShell {
   }
 
   /// Adds the settings that go with that token, unless options give them.
-  static void addSettings(OptionValues values, boolean hasTls) {
-    add(values, StoreOptions.NAMESPACE, "NAMESPACE");
+  static void addSettings(Findings findings, boolean hasTls) {
+    add(findings, StoreOptions.NAMESPACE, "NAMESPACE");
     if (hasTls) {
-      add(values, StoreOptions.CA, "CACERT");
-      add(values, StoreOptions.SERVER_NAME, "TLS_SERVER_NAME");
+      add(findings, StoreOptions.CA, "CACERT");
+      add(findings, StoreOptions.SERVER_NAME, "TLS_SERVER_NAME");
     }
   }
 
-  private static void add(OptionValues values, Option<?> option, String name) {
-    String variable = variable(name, values.environment());
+  private static void add(Findings findings, Option<?> option, String name) {
+    String variable = variable(name, findings.values().environment());
     if (variable != null) {
-      values.addDefaults(
-          Map.of(option.key(), values.environment().getOrDefault(variable, "")), variable);
+      findings.adopt(option, findings.values().environment().get(variable), variable);
     }
   }
 

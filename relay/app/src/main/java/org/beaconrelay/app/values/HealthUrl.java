@@ -39,6 +39,10 @@ public record HealthUrl(String service, URI url) {
     return new HealthUrl(parts.group(1) == null ? "" : ServiceAddresses.name(parts.group(1)), url);
   }
 
+  public boolean hasTls() {
+    return url.getScheme().equals("https");
+  }
+
   /// Without the query, which can have a token.
   @Override
   public String toString() {

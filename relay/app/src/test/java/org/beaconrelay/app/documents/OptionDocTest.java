@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.beaconrelay.app.commands.bridge.BridgeCommand;
+import org.beaconrelay.app.commands.broker.BrokerCommand;
+import org.beaconrelay.app.commands.relay.RelayCommand;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -16,6 +19,7 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionHelp.Entry;
 import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.app.options.ServiceCommand;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +51,11 @@ final class OptionDocTest {
   @ParameterizedTest
   @MethodSource("services")
   void hasEveryOptionOfServices(String command, List<Option<?>> options) throws IOException {
-    check(command, options.stream().<Entry>map(Entry::of).toList());
+    ServiceCommand<?> role =
+        command.startsWith("relay")
+            ? new RelayCommand()
+            : command.startsWith("bridge") ? new BridgeCommand() : new BrokerCommand();
+    check(command, options.stream().map(each -> Entry.of(each, role.isReloadable(each))).toList());
   }
 
   private static void check(String command, List<Entry> options) throws IOException {

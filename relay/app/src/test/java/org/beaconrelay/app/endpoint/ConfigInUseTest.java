@@ -7,11 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.base.pki.CertificateAuthority;
 import org.beaconrelay.base.threads.Change;
 import org.beaconrelay.protocol.Role;
@@ -22,12 +23,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigInUseTest {
-  private static OptionValues values(String relay, String option, String value) {
+  private static OptionReader values(String relay, String option, String value) {
     return Flags.values(BrokerOptions.ALL, "--identity", "folder", "--relay", relay, option, value);
   }
 
   private static CheckedEndpoint config(String relay) {
-    return requireNonNull(CheckedEndpoint.read(values(relay, "--proxy", "off"), Role.BROKER));
+    return Endpoints.check(values(relay, "--proxy", "off"), Role.BROKER);
   }
 
   @ParameterizedTest
@@ -38,7 +39,7 @@ final class ConfigInUseTest {
         new FutureTask<>(
             () -> {
               config.update(inUse -> inUse);
-              return config.get().relayText();
+              return config.get().relays().text();
             });
     try (Change change = new Change()) {
       config.prepare(change, _ -> config("new:1"));
@@ -47,7 +48,7 @@ final class ConfigInUseTest {
           Duration.ofMinutes(1),
           "the renewal waits",
           () -> thread.getState() == Thread.State.WAITING);
-      assertThat(config.get().relayText()).isEqualTo("old:1");
+      assertThat(config.get().relays().text()).isEqualTo("old:1");
       if (commits) {
         change.commit();
       }
@@ -60,11 +61,13 @@ final class ConfigInUseTest {
     String pem = CertificateAuthority.create("CA", InstantSource.system()).own().certificatePem();
     Path ca = Files.writeString(folder.resolve("ca.pem"), pem);
     CheckedEndpoint inUse =
-        requireNonNull(
-            CheckedEndpoint.read(values("old:1", "--relay-ca", ca.toString()), Role.BROKER));
+        Endpoints.check(values("old:1", "--relay-ca", ca.toString()), Role.BROKER);
     Files.writeString(ca, "");
-    OptionValues next = values("new:1", "--relay-ca", ca.toString());
-    assertThat(requireNonNull(inUse.withRelaysOf(next)).trust()).isEqualTo(inUse.trust());
+    OptionReader next = values("new:1", "--relay-ca", ca.toString());
+    assertThat(
+            requireNonNull(inUse.with(RelayNames.parse(next, inUse.config(), true), Map.of(), next))
+                .trust())
+        .isEqualTo(inUse.trust());
     assertThat(next.problems().lines()).isEmpty();
   }
 }

@@ -22,16 +22,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.beaconrelay.app.commands.bridge.BridgeConfig;
 import org.beaconrelay.app.commands.bridge.CheckedBridge;
 import org.beaconrelay.app.commands.bridge.MaxTunnels;
+import org.beaconrelay.app.commands.broker.BrokerConfig;
 import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.fixtures.TestPki;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Flags;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.base.pki.CertificateAuthority;
@@ -77,15 +80,15 @@ final class EndpointConfigTest {
   }
 
   /// A whole configuration of a bridge; `--option value` pairs replace or add to it.
-  private OptionValues bridge(String... flags) {
+  private OptionReader bridge(String... flags) {
     return values(BridgeOptions.ALL, "bridge", "--service", "127.0.0.1:8200", flags);
   }
 
-  private OptionValues broker(String... flags) {
+  private OptionReader broker(String... flags) {
     return values(BrokerOptions.ALL, "broker", "--listen", "127.0.0.1:0", flags);
   }
 
-  private OptionValues values(
+  private OptionReader values(
       OptionSet options, String name, String key, String value, String... flags) {
     List<String> all =
         new ArrayList<>(
@@ -95,8 +98,20 @@ final class EndpointConfigTest {
     return Flags.values(options, all.toArray(String[]::new));
   }
 
-  private static CheckedBridge parse(OptionValues values) {
-    CheckedBridge config = CheckedBridge.read(values);
+  private static CheckedBridge checkBridge(OptionReader in) {
+    return CheckedBridge.check(BridgeConfig.parse(in), Purpose.READ, in);
+  }
+
+  private static CheckedBroker checkBroker(OptionReader in) {
+    return CheckedBroker.check(BrokerConfig.parse(in), Purpose.READ, in);
+  }
+
+  private static long bufferBytes(OptionReader in, long memoryBytes) {
+    return BufferMemory.check(EndpointConfig.parse(in), memoryBytes, in);
+  }
+
+  private static CheckedBridge parse(OptionReader values) {
+    CheckedBridge config = checkBridge(values);
     assertThat(values.problems().lines()).isEmpty();
     return Objects.requireNonNull(config);
   }
@@ -106,20 +121,20 @@ final class EndpointConfigTest {
   }
 
   private List<String> warningsOf(String... flags) {
-    OptionValues values = bridge(flags);
+    OptionReader values = bridge(flags);
     parse(values);
     return values.warnings();
   }
 
   private CheckedBroker parseBroker(String... flags) {
-    OptionValues values = broker(flags);
-    CheckedBroker config = CheckedBroker.read(values);
+    OptionReader values = broker(flags);
+    CheckedBroker config = checkBroker(values);
     assertThat(values.problems().lines()).isEmpty();
     return Objects.requireNonNull(config);
   }
 
-  private static List<String> problemsOf(OptionValues values) {
-    CheckedBridge.read(values);
+  private static List<String> problemsOf(OptionReader values) {
+    checkBridge(values);
     assertThat(values.problems().exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     return values.problems().lines();
   }
@@ -135,11 +150,18 @@ final class EndpointConfigTest {
         "a=h:1,h:2   | 2=http://h        | 2 | http://h",
       })
   void aHealthCheckBelongsToOneService(String services, String check, String name, URI url) {
-    OptionValues values =
+    OptionReader values =
         values(BridgeOptions.ALL, "bridge", "--service", services, "--health-check", check);
     assertThat(parse(values).settings().services())
         .filteredOn(service -> service.health() != null)
-        .extracting(NamedService::offeredName, CheckedBridge::healthUrl)
+        .extracting(
+            NamedService::offeredName,
+            service ->
+                BridgeConfig.parse(values)
+                    .access()
+                    .services()
+                    .healthChecks()
+                    .get(service.offeredName()))
         .containsExactly(tuple(name, url));
     assertThat(values.line()).doesNotContain("?");
   }
@@ -162,7 +184,7 @@ final class EndpointConfigTest {
         "a b=http://h                          | is not a name for a service",
       })
   void tellsWhatIsWrongWithAHealthCheck(String check, String advice) {
-    OptionValues values =
+    OptionReader values =
         values(BridgeOptions.ALL, "bridge", "--service", "a=h:1,b=h:2", "--health-check", check);
     assertThat(problemsOf(values))
         .singleElement()
@@ -218,9 +240,8 @@ final class EndpointConfigTest {
     assertThat(alone.settings().limits().common()).isEqualTo(10_000);
     assertThat(alone.settings().limits().ofServices()).isEqualTo(Map.of("db", 20));
 
-    OptionValues above = bridge("--max-connections", "8200=20, 10");
-    assertThat(requireNonNull(CheckedBridge.read(above)).settings().limits().common())
-        .isEqualTo(10);
+    OptionReader above = bridge("--max-connections", "8200=20, 10");
+    assertThat(requireNonNull(checkBridge(above)).settings().limits().common()).isEqualTo(10);
     assertThat(above.warnings()).singleElement().asString().contains("8200=20 has no effect");
   }
 
@@ -232,7 +253,7 @@ final class EndpointConfigTest {
     assertThat(bridge.settings().services().getFirst().address()).hasToString("127.0.0.1:8200");
     assertThat(bridge.settings().pool()).isEqualTo(4);
     assertThat(bridge.settings().limits().common()).isEqualTo(10_000);
-    assertThat(bridge.endpoint().drainTimeout()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(bridge.endpoint().config().drainTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(warningsOf()).isEmpty();
 
     CheckedBroker broker = parseBroker();
@@ -256,7 +277,7 @@ final class EndpointConfigTest {
         .isEqualTo(new RelayTrust.Pins(Set.of(PIN, "fe".repeat(32))));
     assertThat(bridge.settings().pool()).isEqualTo(7);
     assertThat(bridge.settings().limits().common()).isEqualTo(9);
-    assertThat(bridge.endpoint().drainTimeout()).isZero();
+    assertThat(bridge.endpoint().config().drainTimeout()).isZero();
 
     CheckedBroker broker =
         parseBroker("--relay-ca", file("ca.pem"), "--wait-timeout", "5s", "--listen", "[::1]:9");
@@ -271,13 +292,13 @@ final class EndpointConfigTest {
   @ParameterizedTest
   @CsvSource({"100, 64", "257, 128", "384, 192", "65536, 192"})
   void theBuffersFitTheContainer(long containerMib, long bufferMib) {
-    assertThat(BufferMemory.read(bridge(), containerMib << 20)).isEqualTo(bufferMib << 20);
+    assertThat(bufferBytes(bridge(), containerMib << 20)).isEqualTo(bufferMib << 20);
   }
 
   @Test
   void warnsOfBuffersThatAreLargerThanTheContainer() {
-    OptionValues bridge = bridge("--buffer-memory", "1GiB");
-    assertThat(BufferMemory.read(bridge, 384 << 20)).isEqualTo(1 << 30);
+    OptionReader bridge = bridge("--buffer-memory", "1GiB");
+    assertThat(bufferBytes(bridge, 384 << 20)).isEqualTo(1 << 30);
     assertThat(bridge.warnings()).singleElement().asString().contains("has only 384 MiB");
   }
 
@@ -293,8 +314,8 @@ final class EndpointConfigTest {
 
   @Test
   void describesWhatIsInEffect() {
-    OptionValues bridge = bridge("--relay-pin", PIN, "--max-tunnels", "5000");
-    BufferMemory.read(bridge, 1L << 40);
+    OptionReader bridge = bridge("--relay-pin", PIN, "--max-tunnels", "5000");
+    bufferBytes(bridge, 1L << 40);
     parse(bridge);
     assertThat(bridge.line())
         .isEqualTo(
@@ -312,8 +333,8 @@ final class EndpointConfigTest {
                  + " max-tunnels-per-broker=2500(derived) access-log=off log-address=full"
                  + " retention=7d max-log-lines-per-broker=off log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
-    OptionValues broker = broker();
-    CheckedBroker.read(broker);
+    OptionReader broker = broker();
+    checkBroker(broker);
     assertThat(broker.line())
         .contains(" relay-pin=none relay-ca=java relay-tls=on ")
         .endsWith(
@@ -323,20 +344,20 @@ final class EndpointConfigTest {
 
   @Test
   void comparesTheDescriptorLimitWithTheConnections() {
-    OptionValues tooFew = bridge();
+    OptionReader tooFew = bridge();
     CheckedEndpoint.checkDescriptors(tooFew, 512, 64);
     assertThat(tooFew.problems().lines())
         .containsExactly(
             "descriptor limit: 64 open files are too few: raise the limit (ulimit -n, LimitNOFILE)"
                 + " to 640");
-    OptionValues some = bridge();
+    OptionReader some = bridge();
     CheckedEndpoint.checkDescriptors(some, 1000, 1024);
     assertThat(some.problems().isEmpty()).isTrue();
     assertThat(some.warnings())
         .containsExactly(
             "max-connections 1000: 1024 open files are enough for 896 connections. Lower it, or"
                 + " raise the limit (ulimit -n, LimitNOFILE) to 1128");
-    OptionValues enough = bridge();
+    OptionReader enough = bridge();
     CheckedEndpoint.checkDescriptors(enough, 100_000, Integer.MAX_VALUE);
     assertThat(enough.warnings()).isEmpty();
   }
@@ -423,8 +444,8 @@ final class EndpointConfigTest {
         "3651d        | too long: at most 4294967295ms",
       })
   void refusesAWaitTimeoutThatCannotBeAnnounced(String value, String advice) {
-    OptionValues broker = broker("--wait-timeout", value);
-    CheckedBroker.read(broker);
+    OptionReader broker = broker("--wait-timeout", value);
+    checkBroker(broker);
     assertThat(broker.problems().lines())
         .singleElement()
         .asString()
@@ -500,8 +521,8 @@ final class EndpointConfigTest {
         "broker",
         "is a broker's (clientAuth), not a bridge's (serverAuth); give one that the CA of --ca has"
             + " issued for a bridge");
-    OptionValues broker = values(BrokerOptions.ALL, "bridge", "--listen", "127.0.0.1:0");
-    assertThat(CheckedBroker.read(broker)).isNull();
+    OptionReader broker = values(BrokerOptions.ALL, "bridge", "--listen", "127.0.0.1:0");
+    assertThat(checkBroker(broker)).isNull();
     assertThat(broker.problems().lines())
         .last()
         .asString()
@@ -573,7 +594,7 @@ final class EndpointConfigTest {
                 + " certificate without names, as beacon pki creates them, or allow the names with"
                 + " --show-names on. The relay would see: subject CN=store, DNS store.prod.svc");
 
-    OptionValues values = bridge("--cert", files[1], "--key", files[3], "--show-names", "on");
+    OptionReader values = bridge("--cert", files[1], "--key", files[3], "--show-names", "on");
     assertThat(parse(values).settings().identities().getFirst().showNames()).isTrue();
     assertThat(values.warnings()).noneMatch(warning -> warning.contains("names"));
     assertThat(values.line()).contains(" show-names=on(flag) ");

@@ -10,13 +10,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.beaconrelay.app.commands.bridge.BridgeConfig;
+import org.beaconrelay.app.commands.bridge.BridgeGrants;
+import org.beaconrelay.app.commands.broker.BrokerConfig;
+import org.beaconrelay.app.commands.broker.BrokerGrants;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Flags;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.base.pki.CertificateAuthority;
 import org.beaconrelay.base.pki.KeyedCertificate;
+import org.beaconrelay.base.pki.Sha256;
 import org.beaconrelay.base.pki.Validity;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.machines.Grants;
@@ -142,12 +147,13 @@ final class EndpointGrantsTest {
   private static Grants bridge(String options, String keptCa) {
     String withFiles =
         Pattern.compile("CA\\S+").matcher(options).replaceAll(names -> filesOf(names.group()));
-    OptionValues values = values(BridgeOptions.ALL, withFiles);
-    return EndpointGrants.ofBridge(
-        requireNonNull(CheckedEndpoint.read(values, Role.BRIDGE)),
-        values,
-        requireNonNull(values.find(BridgeOptions.SERVICES)),
-        CheckedEndpoint.isKept(values) ? keptCa : null);
+    OptionReader values = values(BridgeOptions.ALL, withFiles);
+    List<String> cas =
+        Endpoints.check(values, Role.BRIDGE).identities().stream()
+            .map(own -> Sha256.of(own.bridgeCa()))
+            .toList();
+    return BridgeGrants.of(
+        BridgeConfig.parse(values).access(), cas.isEmpty() ? List.of(keptCa) : cas);
   }
 
   private static String filesOf(String names) {
@@ -167,18 +173,17 @@ final class EndpointGrantsTest {
 
   /// Its bridge has the default service `vault`.
   private static Grants broker(String listen, String bridgeCa) {
-    OptionValues values = values(BrokerOptions.ALL, "--identity /a --listen " + listen);
+    OptionReader values = values(BrokerOptions.ALL, "--identity /a --listen " + listen);
     List<String> services = List.of("vault", "db");
-    return EndpointGrants.ofBroker(
-        requireNonNull(CheckedEndpoint.read(values, Role.BROKER)),
-        values,
+    return BrokerGrants.of(
+        BrokerConfig.parse(values).access(),
         requireNonNull(values.find(BrokerOptions.LISTEN)),
         bridgeCa,
         List.of(
             new BridgeStatus("", BridgeStatus.State.READY, services, "vault", List.of(), 1, 1)));
   }
 
-  private static OptionValues values(OptionSet options, String flags) {
+  private static OptionReader values(OptionSet options, String flags) {
     return Flags.values(options, ("--relay relay:1 " + flags).split(" ", -1));
   }
 }

@@ -1,6 +1,5 @@
 package org.beaconrelay.app.endpoint;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.protocol.Role;
@@ -68,11 +67,10 @@ final class IdentityKeeperTest {
   }
 
   private static IdentityKeeper keep(Overdue identity) {
-    OptionValues values =
+    OptionReader values =
         Flags.values(
             BrokerOptions.ALL, "--listen", "127.0.0.1:0", "--identity", "folder", "--relay", "a:1");
-    return IdentityKeeper.start(
-        requireNonNull(CheckedEndpoint.read(values, Role.BROKER)), identity, identity);
+    return IdentityKeeper.start(Endpoints.check(values, Role.BROKER), identity, identity);
   }
 
   @Test

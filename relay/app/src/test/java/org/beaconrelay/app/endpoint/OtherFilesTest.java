@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.options.BridgeOptions;
-import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.store.ClientCertificates;
+import org.beaconrelay.app.store.ClientCertificateConfig;
+import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.base.pki.CertificateAuthority;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.base.pki.SelfSigned;
-import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.identity.store.ClientCertificate;
+import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,10 +66,18 @@ final class OtherFilesTest {
     for (Option<Path> option : List.of(EndpointOptions.RELAY_CA, StoreOptions.CA)) {
       warnings.clear();
       Files.writeString(file, "# " + ca + ca);
-      OptionValues values = Flags.values(BridgeOptions.ALL, option.flag(), file.toString());
-      assertThat(CertificateFiles.authorities(values, option)).hasSize(1);
+      String flags =
+          "--relay r:1 --identity-store https://s --store-token-file /t %s %s"
+              .formatted(option.flag(), file);
+      OptionReader in = Flags.values(BridgeOptions.ALL, flags.split(" ", -1));
+      assertThat(CertificateFiles.authorities(in, option, file)).hasSize(1);
       List<FileWatch> watches =
-          OtherFiles.watches(values, new RelayTrust.Plain(), ClientCertificate.NONE, warnings::add);
+          OtherFiles.watches(
+              Endpoints.check(in, Role.BRIDGE),
+              StoreConfig.ofBridge(in),
+              List.of(),
+              in.warnings(),
+              warnings::add);
       watches.forEach(FileWatch::read);
       assertThat(warnings).isEmpty();
 
@@ -91,27 +99,27 @@ final class OtherFilesTest {
     KeyedCertificate own = SelfSigned.make("client", List.of(), InstantSource.system());
     Path chain = Files.writeString(keys.resolve("client.pem"), own.certificatePem());
     Path key = Files.writeString(keys.resolve("client.key"), own.keyPem());
-    OptionValues bridge =
+    OptionReader bridge =
         Flags.values(
             BridgeOptions.ALL,
             "--identity-store https://store --store-token-file /a --store-jwt-file /b --store-client-cert %s --store-client-key %s"
                 .formatted(chain, key)
                 .split(" ", -1));
     assertThat(readForEachUse(bridge)).containsExactly(Path.of("/a"), Path.of("/b"), chain, key);
-    OptionValues broker = Flags.values(BrokerOptions.ALL, "--token-file", "/e");
-    assertThat(OtherFiles.readForEachUse(broker, ClientCertificate.NONE))
-        .containsExactly(Path.of("/e"));
     Map<String, String> shell =
         Map.of("VAULT_CLIENT_CERT", chain.toString(), "BAO_CLIENT_KEY", key.toString());
     assertThat(
             readForEachUse(
-                new OptionValues(
+                OptionReader.load(
                     BridgeOptions.ALL, Map.of(StoreOptions.ADDRESS, "https://store"), shell)))
         .containsExactly(chain, key);
-    assertThat(readForEachUse(new OptionValues(BridgeOptions.ALL, Map.of(), shell))).isEmpty();
+    assertThat(readForEachUse(OptionReader.load(BridgeOptions.ALL, Map.of(), shell))).isEmpty();
   }
 
-  private static List<Path> readForEachUse(OptionValues bridge) {
-    return OtherFiles.readForEachUse(bridge, ClientCertificates.read(bridge));
+  private static List<Path> readForEachUse(OptionReader bridge) {
+    StoreConfig store = StoreConfig.ofBridge(bridge);
+    ClientCertificate own =
+        ClientCertificateConfig.parse(bridge, store != null).load(store != null, bridge);
+    return OtherFiles.readForEachUse(store, own.files());
   }
 }

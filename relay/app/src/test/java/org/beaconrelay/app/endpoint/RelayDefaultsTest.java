@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +16,7 @@ import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.protocol.Role;
@@ -31,19 +30,15 @@ final class RelayDefaultsTest {
   private static final Map<String, String> MORE_THAN_THE_RELAY =
       Map.of("relay", "a:1", "admin", "0.0.0.0:9444", "proxy", "http://b:2", "\u001b[2J\n", "x");
 
-  private static OptionValues broker() {
+  private static OptionReader broker() {
     return Flags.values(BrokerOptions.ALL, "--listen", "127.0.0.1:0", "--identity", "folder");
-  }
-
-  private static CheckedEndpoint config(OptionValues values, Role role) {
-    return Objects.requireNonNull(CheckedEndpoint.read(values, role));
   }
 
   @Test
   void areTheRelayAndNothingElse() {
-    OptionValues values = broker();
-    RelayDefaults.add(values, MORE_THAN_THE_RELAY);
-    assertThat(values.get(EndpointOptions.RELAYS)).hasToString("[a:1]");
+    OptionReader values = broker();
+    assertThat(Endpoints.check(values, Role.BROKER, MORE_THAN_THE_RELAY).route().relays())
+        .hasToString("[a:1]");
     assertThat(values.isGiven(EndpointOptions.ADMIN)).isFalse();
     assertThat(values.isGiven(EndpointOptions.PROXY)).isFalse();
     assertThat(values.warnings())
@@ -61,11 +56,8 @@ final class RelayDefaultsTest {
     "relay-tls, ''"
   })
   void haveOnlyValuesThatABridgeSends(String key, String value) {
-    OptionValues values = broker();
-    RelayDefaults.add(values, Map.of(key, value));
-    assertThat(values.isGiven(EndpointOptions.RELAYS)).isFalse();
-    assertThat(values.isGiven(EndpointOptions.RELAY_PIN)).isFalse();
-    assertThat(values.isGiven(EndpointOptions.RELAY_TLS)).isFalse();
+    OptionReader values = broker();
+    assertThat(RelayDefaults.accepted(Map.of(key, value), values)).isEmpty();
     assertThat(values.warnings()).singleElement(as(STRING)).contains("\"" + key + "\"");
   }
 
@@ -78,23 +70,21 @@ final class RelayDefaultsTest {
 
   private static void assertAccepted(String option, String value) {
     String relays = "Relay.example.com:0443, [::1]:2";
-    OptionValues bridge =
+    OptionReader bridge =
         Flags.values(BridgeOptions.ALL, "--relay", relays, "--identity", "folder", option, value);
-    Map<String, String> sent = RelayDefaults.of(config(bridge, Role.BRIDGE));
-    OptionValues values = broker();
-    RelayDefaults.add(values, sent);
+    Map<String, String> sent = Endpoints.check(bridge, Role.BRIDGE).relays().passedOn();
+    OptionReader values = broker();
+    assertThat(Endpoints.check(values, Role.BROKER, sent).relays().passedOn()).isEqualTo(sent);
     assertThat(values.warnings()).isEmpty();
-    assertThat(RelayDefaults.of(config(values, Role.BROKER))).isEqualTo(sent);
   }
 
   @Test
   void areCheckedAtEachRenewal() throws Exception {
-    OptionValues values = broker();
-    RelayDefaults.add(values, Map.of("relay", "a:1"));
+    OptionReader values = broker();
     CompletableFuture<CheckedEndpoint> used = new CompletableFuture<>();
     ConcurrentLinkedQueue<String> problems = new ConcurrentLinkedQueue<>();
     IdentityKeeper.start(
-        config(values, Role.BROKER),
+        Endpoints.check(values, Role.BROKER, Map.of("relay", "a:1")),
         new KeptIdentity() {
           @Override
           public IdentityStatus status() {
@@ -133,7 +123,7 @@ final class RelayDefaultsTest {
         });
     CheckedEndpoint next = used.get(20, TimeUnit.SECONDS);
     assertThat(next.admin()).isEmpty();
-    assertThat(next.proxies()).isEmpty();
+    assertThat(next.route().proxies()).isEmpty();
     assertThat(List.copyOf(problems)).singleElement(as(STRING)).contains("admin, proxy");
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.junit.jupiter.api.Test;
@@ -20,31 +20,35 @@ final class RelayProxiesTest {
   private static final HttpProxy PROXY = new HttpProxy(new HostPort("proxy", 3128), "jane:pw");
   private static final String URL = "http://jane:pw@proxy:3128";
 
-  private static OptionValues values(Map<String, String> environment) {
-    return new OptionValues(BridgeOptions.ALL, Map.of(), environment);
+  private static Map<HostPort, HttpProxy> proxies(List<HostPort> relays, OptionReader in) {
+    return RelayProxies.parse(in).of(relays);
   }
 
-  private static OptionValues values(String flag, Map<String, String> environment) {
-    return new OptionValues(BridgeOptions.ALL, Map.of(EndpointOptions.PROXY, flag), environment);
+  private static OptionReader values(Map<String, String> environment) {
+    return OptionReader.load(BridgeOptions.ALL, Map.of(), environment);
+  }
+
+  private static OptionReader values(String flag, Map<String, String> environment) {
+    return OptionReader.load(BridgeOptions.ALL, Map.of(EndpointOptions.PROXY, flag), environment);
   }
 
   @Test
   void takesTheProxyOfTheEnvironment() {
     for (String name : List.of("HTTPS_PROXY", "https_proxy")) {
-      OptionValues values = values(Map.of(name, URL));
-      assertThat(RelayProxies.of(List.of(RELAY, LOCAL), values)).isEqualTo(Map.of(RELAY, PROXY));
+      OptionReader values = values(Map.of(name, URL));
+      assertThat(proxies(List.of(RELAY, LOCAL), values)).isEqualTo(Map.of(RELAY, PROXY));
       assertThat(values.line()).contains(" proxy=http://***@proxy:3128(derived) ");
     }
     Map<String, String> quoted = Map.of("https_proxy", "", "HTTPS_PROXY", "\"" + URL + "\"");
-    assertThat(RelayProxies.of(List.of(RELAY), values(quoted))).isEqualTo(Map.of(RELAY, PROXY));
+    assertThat(proxies(List.of(RELAY), values(quoted))).isEqualTo(Map.of(RELAY, PROXY));
   }
 
   /// docker compose writes them for variables that are not set.
   @Test
   void ignoresEmptyVariables() {
     for (String name : List.of("HTTPS_PROXY", "https_proxy", "BEACON_PROXY")) {
-      OptionValues values = values(Map.of(name, "", "NO_PROXY", ""));
-      assertThat(RelayProxies.of(List.of(RELAY), values)).isEmpty();
+      OptionReader values = values(Map.of(name, "", "NO_PROXY", ""));
+      assertThat(proxies(List.of(RELAY), values)).isEmpty();
       assertThat(values.problems().lines()).isEmpty();
     }
   }
@@ -52,39 +56,39 @@ final class RelayProxiesTest {
   @Test
   void prefersTheOption() {
     Map<String, String> other = Map.of("HTTPS_PROXY", "http://other:1", "NO_PROXY", "corp.example");
-    OptionValues values = values("http://proxy:3128", other);
-    assertThat(RelayProxies.of(List.of(RELAY, LOCAL), values))
+    OptionReader values = values("http://proxy:3128", other);
+    assertThat(proxies(List.of(RELAY, LOCAL), values))
         .isEqualTo(Map.of(LOCAL, new HttpProxy(PROXY.address(), "")));
     assertThat(values.line()).contains(" proxy=http://proxy:3128(flag) ");
     assertThat(values.problems().lines()).isEmpty();
-    assertThat(RelayProxies.of(List.of(RELAY), values("off", other))).isEmpty();
+    assertThat(proxies(List.of(RELAY), values("off", other))).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({URL, "jane:pw@proxy:3128", "http://token@proxy"})
   void refusesALoginOnlyOnTheCommandLine(String url) {
-    OptionValues flag = values(url, Map.of());
-    RelayProxies.of(List.of(RELAY), flag);
+    OptionReader flag = values(url, Map.of());
+    proxies(List.of(RELAY), flag);
     assertThat(flag.problems().lines())
         .containsExactly(
             "flag --proxy: every user of this host can read its login in the process list. Put the"
                 + " URL into the file of --config, or set the variable BEACON_PROXY");
 
-    OptionValues variable = values(Map.of("BEACON_PROXY", url));
-    assertThat(RelayProxies.of(List.of(RELAY), variable)).containsKey(RELAY);
+    OptionReader variable = values(Map.of("BEACON_PROXY", url));
+    assertThat(proxies(List.of(RELAY), variable)).containsKey(RELAY);
     assertThat(variable.problems().lines()).isEmpty();
   }
 
   @Test
   void showsNoPasswordInAMessage() {
-    OptionValues flag = values("http://jane:pw@proxy:x", Map.of());
-    RelayProxies.of(List.of(RELAY), flag);
+    OptionReader flag = values("http://jane:pw@proxy:x", Map.of());
+    proxies(List.of(RELAY), flag);
     assertThat(flag.problems().lines())
         .containsExactly(
             "flag --proxy: write http://HOST:PORT or http://USER:PASSWORD@HOST:PORT; off disables"
                 + " it");
-    OptionValues environment = values(Map.of("HTTPS_PROXY", "socks5://jane:pw@proxy:1"));
-    RelayProxies.of(List.of(RELAY), environment);
+    OptionReader environment = values(Map.of("HTTPS_PROXY", "socks5://jane:pw@proxy:1"));
+    proxies(List.of(RELAY), environment);
     assertThat(environment.problems().lines())
         .singleElement()
         .asString()

@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.beaconrelay.app.commands.CaCommand;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.terminal.Terminal;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ final class StoreFlagsTest {
   @TempDir private Path folder;
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-  private OptionValues read(String packaged, Map<String, String> environment, String... arguments)
+  private OptionReader read(String packaged, Map<String, String> environment, String... arguments)
       throws IOException {
     Path file = Files.writeString(folder.resolve("bridge.conf"), packaged);
     PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
@@ -47,14 +47,14 @@ final class StoreFlagsTest {
 
   @Test
   void anotherStoreGetsNoneOfItsOptions() throws IOException {
-    OptionValues values = read(STORE, Map.of(), "--identity-store=https://other.example.com");
+    OptionReader values = read(STORE, Map.of(), "--identity-store=https://other.example.com");
 
     assertThat(values.isGiven(OptionSet.CONFIG)).isFalse();
   }
 
   @Test
   void reportsAnErrorThatMayHideItsStore() throws IOException {
-    OptionValues values = read(STORE.replace("store", "stroe"), Map.of());
+    OptionReader values = read(STORE.replace("store", "stroe"), Map.of());
 
     assertThat(values.isGiven(OptionSet.CONFIG)).isTrue();
     assertThat(values.problems().lines())
@@ -63,7 +63,7 @@ final class StoreFlagsTest {
 
   @Test
   void ignoresAFileWithoutAStoreAndItsErrors() throws IOException {
-    OptionValues values = read("identity=/srv/other\ntpyo=1\n", Map.of());
+    OptionReader values = read("identity=/srv/other\ntpyo=1\n", Map.of());
 
     assertThat(values.isGiven(OptionSet.CONFIG)).isFalse();
     assertThat(values.problems().lines()).isEmpty();

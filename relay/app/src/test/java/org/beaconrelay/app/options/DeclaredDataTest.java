@@ -20,9 +20,7 @@ final class DeclaredDataTest {
             .filter(each -> each.key().equals(key))
             .findAny()
             .orElseThrow();
-    assertThat(option.data())
-        .as("the third argument of applies() for %s", option.flag())
-        .isEqualTo(dataOfType(option));
+    assertThat(option.data()).as("data() for %s", option.flag()).isEqualTo(dataOfType(option));
   }
 
   private static Option.Data dataOfType(Option<?> option) {

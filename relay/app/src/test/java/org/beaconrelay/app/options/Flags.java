@@ -9,12 +9,12 @@ public final class Flags {
   private Flags() {}
 
   /// @param flags names and values, alternating: `--max-wait`, `5m`
-  public static OptionValues values(OptionSet options, String... flags) {
+  public static OptionReader values(OptionSet options, String... flags) {
     Map<Option<?>, String> given = new HashMap<>();
     for (int i = 0; i < flags.length; i += 2) {
       given.put(
           Objects.requireNonNull(options.find(Option::flag, flags[i]), flags[i]), flags[i + 1]);
     }
-    return new OptionValues(options, given, Map.of());
+    return OptionReader.load(options, given, Map.of());
   }
 }

@@ -42,14 +42,14 @@ final class LargeConfigTest {
   void takesALongBlocklist() throws IOException {
     String list =
         lines(150_000, i -> "deny-from=10.%d.%d.%d".formatted(i >> 16, i >> 8 & 255, i & 255));
-    OptionValues values = Flags.values(RelayOptions.ALL, "--config", file(list));
+    OptionReader values = Flags.values(RelayOptions.ALL, "--config", file(list));
     assertThat(values.get(RelayOptions.DENY_FROM)).hasSize(150_000);
     assertThat(values.problems().lines()).isEmpty();
   }
 
   @Test
   void refusesAFileBeyondTheLimit() throws IOException {
-    assertThat(check("relay", "#".repeat(PropertiesFile.MAX_BYTES)).exitCode()).isZero();
+    assertThat(check("relay", "#".repeat(ConfigText.MAX_BYTES)).exitCode()).isZero();
     Outcome endless = Outcome.of("relay", "--config", "/dev/zero", "--check-config");
     assertThat(endless.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
     assertThat(endless.err()).contains("file /dev/zero: is larger than 4 MiB");
@@ -99,7 +99,7 @@ final class LargeConfigTest {
   @ParameterizedTest
   @ValueSource(strings = {" #", "\\u", "\\u0041", " # @a:1"})
   void readsALongLine(String piece) {
-    String pieces = piece.repeat(PropertiesFile.MAX_BYTES / piece.length());
+    String pieces = piece.repeat(ConfigText.MAX_BYTES / piece.length());
     for (String line : List.of("a=\"" + pieces, "a=b" + pieces + "@proxy:1")) {
       assertThat(PropertiesText.read(line)).hasSize(1);
     }
@@ -123,7 +123,7 @@ final class LargeConfigTest {
         if (!tried.add(option.type().label() + option.type().parser().getClass())) {
           continue;
         }
-        OptionValues values = Flags.values(options, option.flag(), value);
+        OptionReader values = Flags.values(options, option.flag(), value);
         assertThat(values.find(option) == null)
             .as(option.key())
             .isNotEqualTo(values.problems().isEmpty());

@@ -22,8 +22,8 @@ final class LogOptionsTest {
   private List<String> warnings = List.of();
 
   private LogSettings parse(String... flags) {
-    OptionValues values = Flags.values(RelayOptions.ALL, flags);
-    LogSettings settings = LogOptions.ofRelay(values);
+    OptionReader values = Flags.values(RelayOptions.ALL, flags);
+    LogSettings settings = LogConfig.ofRelay(values).check(Purpose.READ, values);
     problems = values.problems();
     warnings = values.warnings();
     return settings;

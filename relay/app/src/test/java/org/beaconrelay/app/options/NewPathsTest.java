@@ -22,7 +22,7 @@ final class NewPathsTest {
           BridgeOptions.ACCESS_LOG);
 
   private static List<String> problemsOf(Option<?> option, String text) {
-    OptionValues values = new OptionValues(new OptionSet(), Map.of(option, text), Map.of());
+    OptionReader values = OptionReader.load(new OptionSet(), Map.of(option, text), Map.of());
     Object _ = values.find(option);
     return values.problems().lines();
   }

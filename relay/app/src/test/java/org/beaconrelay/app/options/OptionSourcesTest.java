@@ -10,9 +10,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class OptionSourcesTest {
   private final Problems problems = new Problems();
-  private final List<String> warnings = new ArrayList<>();
 
   @TempDir private Path folder;
 
@@ -33,8 +32,16 @@ final class OptionSourcesTest {
 
   private Map<Option<?>, Setting> resolve(
       Map<Option<?>, String> flags, Map<String, String> environment) {
-    return OptionSources.read(RelayOptions.ALL, flags, environment, problems, warnings::add)
-        .inEffect();
+    return resolve(RelayOptions.ALL, flags, environment);
+  }
+
+  private Map<Option<?>, Setting> resolve(
+      OptionSet options, Map<Option<?>, String> flags, Map<String, String> environment) {
+    OptionValues values =
+        ConfigText.addTo(OptionValues.of(options, flags, environment, problems), problems);
+    return options.all().stream()
+        .filter(values::isGiven)
+        .collect(Collectors.toMap(each -> each, values::setting));
   }
 
   private Map<Option<?>, Setting> resolveFile(String text) throws IOException {
@@ -75,13 +82,13 @@ final class OptionSourcesTest {
   void tellsWhereAValueIsFrom() throws IOException {
     Path file = file("tls=x");
     assertThat(resolve(Map.of(RelayOptions.TLS, "x"), Map.of()).get(RelayOptions.TLS))
-        .extracting(setting -> setting.label(RelayOptions.TLS))
+        .extracting(setting -> new Setting.Label(RelayOptions.TLS, setting).toString())
         .isEqualTo("flag --tls \"x\"");
     assertThat(resolve(Map.of(), Map.of("BEACON_TLS", "x")).get(RelayOptions.TLS))
-        .extracting(setting -> setting.label(RelayOptions.TLS))
+        .extracting(setting -> new Setting.Label(RelayOptions.TLS, setting).toString())
         .isEqualTo("BEACON_TLS \"x\"");
     assertThat(resolve(Map.of(), Map.of("BEACON_CONFIG", file.toString())).get(RelayOptions.TLS))
-        .extracting(setting -> setting.label(RelayOptions.TLS))
+        .extracting(setting -> new Setting.Label(RelayOptions.TLS, setting).toString())
         .isEqualTo("file " + file + " line 1 key tls \"x\"");
   }
 
@@ -147,7 +154,7 @@ final class OptionSourcesTest {
         .extracting(Setting::text)
         .isEqualTo("5m");
     assertThat(problems.lines()).isEmpty();
-    assertThat(warnings).isEmpty();
+    assertThat(problems.warnings()).isEmpty();
   }
 
   @Test
@@ -198,7 +205,7 @@ final class OptionSourcesTest {
   @Test
   void warnsOfABackslashThatIsNotPartOfTheValue() throws IOException {
     resolveFile("log-level=info\nidentity=relay\\new\n");
-    assertThat(warnings)
+    assertThat(problems.warnings())
         .containsExactly(
             "file %s line 2 key identity: a backslash there is not part of the value. Write \\\\ where it should be"
                 .formatted(folder.resolve("relay.properties")));
@@ -251,14 +258,7 @@ final class OptionSourcesTest {
     assertThat(resolve(Map.of(), Map.of("BEACON_SERVICE", "x", "BEACON_WAIT_TIMEOUT", "x")))
         .isEmpty();
     assertThat(problems.lines()).isEmpty();
-    assertThat(
-            OptionSources.read(
-                    BridgeOptions.ALL,
-                    Map.of(),
-                    Map.of("BEACON_SERVICE", "x"),
-                    problems,
-                    warnings::add)
-                .inEffect())
+    assertThat(resolve(BridgeOptions.ALL, Map.of(), Map.of("BEACON_SERVICE", "x")))
         .containsOnlyKeys(BridgeOptions.SERVICES);
   }
 

@@ -13,13 +13,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.commands.bridge.BridgeConfig;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.app.options.RoleConfig;
 import org.beaconrelay.app.terminal.LogLevel;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
@@ -37,6 +39,8 @@ final class ConfigReloadTest {
       service=a=127.0.0.1:1
       service=b=127.0.0.1:2
       proxy=http://jane:SECRET1@proxy.example:3128
+      ca=old.ca,new.ca
+      key=old.key,new.key
       cert=old.pem,new.pem
       drain-timeout=1s
       """;
@@ -46,7 +50,7 @@ final class ConfigReloadTest {
 
   @TempDir private Path folder;
   private Path path;
-  private ConfigReload reload;
+  private ConfigReload<?> reload;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final PrintStream print = new PrintStream(log, true, UTF_8);
   private final Terminal terminal =
@@ -57,28 +61,51 @@ final class ConfigReloadTest {
   @BeforeEach
   void start() throws IOException {
     path = Files.writeString(folder.resolve("bridge.conf"), AT_START);
-    OptionValues values =
-        new OptionValues(
+    OptionReader values =
+        OptionReader.load(
             BridgeOptions.ALL,
             Map.of(OptionSet.CONFIG, path.toString(), EndpointOptions.DRAIN_TIMEOUT, "2s"),
             Map.of("BEACON_MAX_CONNECTIONS", "5"));
-    List<Reloadable> parts = List.of(part(EndpointOptions.RELAYS), part(BridgeOptions.SERVICES));
-    reload = new ConfigReload("bridge", values, parts, () -> steps.add("applied"), terminal);
+    reload = reloadOf(values, new Parts());
   }
 
-  private Reloadable part(Option<?> option) {
-    String key = option.key();
-    return new Reloadable(
-        List.of(option),
-        next -> {
-          next.find(option);
-          return change -> {
-            step("prepare " + key);
-            change.onAbort(() -> steps.add("abort " + key));
-            change.onCommit(() -> steps.add("commit " + key));
-            change.afterCommit(() -> step("follow " + key));
-          };
-        });
+  private <C extends RoleConfig> ConfigReload<C> reloadOf(OptionReader in, Reloadable<C> parts) {
+    return new ConfigReload<>(
+        "bridge",
+        ConfigFile.of(in.values()),
+        parts.parse(in),
+        parts,
+        () -> steps.add("applied"),
+        terminal);
+  }
+
+  /// A bridge whose relays and services only note their steps.
+  private final class Parts implements Reloadable<BridgeConfig> {
+    @Override
+    public BridgeConfig parse(OptionReader in) {
+      return BridgeConfig.parse(in);
+    }
+
+    @Override
+    public List<Preparation> check(BridgeConfig inUse, BridgeConfig next, Findings findings) {
+      List<Preparation> parts = new ArrayList<>();
+      if (!next.atReload().relays().equals(inUse.atReload().relays())) {
+        parts.add(part("relay"));
+      }
+      if (!next.access().services().equals(inUse.access().services())) {
+        parts.add(part("service"));
+      }
+      return parts;
+    }
+
+    private Preparation part(String key) {
+      return change -> {
+        step("prepare " + key);
+        change.onAbort(() -> steps.add("abort " + key));
+        change.onCommit(() -> steps.add("commit " + key));
+        change.afterCommit(() -> step("follow " + key));
+      };
+    }
   }
 
   private void step(String name) throws IOException {
@@ -101,7 +128,7 @@ final class ConfigReloadTest {
     assertThatThrownBy(() -> apply(text))
         .hasMessageContaining(why)
         .hasMessageNotContaining("SECRET");
-    assertThat(reload.inUse().text(EndpointOptions.RELAYS)).isEqualTo("relay.example:443");
+    assertThat(reload.values().text(EndpointOptions.RELAYS)).isEqualTo("relay.example:443");
     assertThat(terminal.logLevel()).hasValue(LogLevel.INFO);
     assertThat(problem()).as("the status keeps the cause").contains(why);
   }
@@ -200,6 +227,8 @@ final class ConfigReloadTest {
         """
         # a comment
         drain-timeout=1s
+        ca=old.ca,new.ca
+        key=old.key,new.key
         cert=old.pem
         cert=new.pem
 
@@ -224,7 +253,7 @@ final class ConfigReloadTest {
   void theOtherLinesApplyAndTheReportStays() throws Exception {
     apply(CHANGED + "max-connections=7");
     assertThat(steps).contains("commit service");
-    assertThat(reload.inUse().text(BridgeOptions.MAX_CONNECTIONS)).isEqualTo("5");
+    assertThat(reload.values().text(BridgeOptions.MAX_CONNECTIONS)).isEqualTo("5");
     assertThatThrownBy(reload::requireNotOverridden).hasMessageContaining("not applied in full");
     assertThat(problem()).contains("BEACON_MAX_CONNECTIONS overrides");
 
@@ -250,16 +279,6 @@ final class ConfigReloadTest {
     assertThat(steps).isEmpty();
   }
 
-  /// With another option that is lost, and that needs a restart.
-  @ParameterizedTest
-  @ValueSource(strings = {"log-level=info", "log-level=info\nallow-from=0"})
-  void keepsTheLastAllowFrom(String text) throws IOException {
-    Files.writeString(path, "log-level=info\nallow-from=10.0.0.0/8\ndrain-timeout=1s");
-    OptionValues values = Flags.values(RelayOptions.ALL, "--config", path.toString());
-    reload = new ConfigReload("relay", values, List.of(), () -> {}, terminal);
-    assertThatThrownBy(() -> apply(text)).hasMessageEndingWith("write allow-from=off");
-  }
-
   @Test
   void aLineThatHasAgreedWithItsOverrideCannotGoUnnoticed() throws Exception {
     apply(AT_START + "max-connections=5");
@@ -269,8 +288,18 @@ final class ConfigReloadTest {
   @Test
   void aFileThatWasEmptyMayStaySo() throws Exception {
     Files.writeString(path, "# nothing yet\n");
-    OptionValues values = Flags.values(BridgeOptions.ALL, "--config", path.toString());
-    reload = new ConfigReload("bridge", values, List.of(), () -> {}, terminal);
+    OptionReader values =
+        Flags.values(
+            BridgeOptions.ALL,
+            "--config",
+            path.toString(),
+            "--relay",
+            "r:1",
+            "--service",
+            "s:1",
+            "--identity",
+            "folder");
+    reload = reloadOf(values, new Parts());
     assertThat(apply("")).isEmpty();
     assertThat(apply("log-level=error")).isEmpty();
     assertThatThrownBy(() -> apply("")).hasMessageContaining("it has become empty");
@@ -298,7 +327,7 @@ final class ConfigReloadTest {
 
   @Test
   void doesNotQuoteAnInvalidLine() throws IOException {
-    assertThat(problemWith(AT_START + "hvs.SECRET")).contains("it has errors", "line 7");
+    assertThat(problemWith(AT_START + "hvs.SECRET")).contains("it has errors", "line 9");
   }
 
   @Test
@@ -315,6 +344,7 @@ final class ConfigReloadTest {
   /// Such as the pipe of `--config <(command)`.
   @Test
   void onlyARegularFileIsReadAgain() {
-    assertThat(Flags.values(BridgeOptions.ALL, "--config", "/dev/null").configFile()).isNull();
+    assertThat(ConfigFile.of(Flags.values(BridgeOptions.ALL, "--config", "/dev/null").values()))
+        .isNull();
   }
 }

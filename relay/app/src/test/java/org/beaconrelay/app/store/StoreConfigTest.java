@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.options.BridgeOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.base.pki.SelfSigned;
@@ -200,7 +200,7 @@ final class StoreConfigTest {
     shell.putAll(Map.of("VAULT_TOKEN", TOKEN, "VAULT_TLS_SERVER_NAME", "store.test"));
     return Objects.requireNonNull(
         StoreClients.ofCommand(
-            new OptionValues(
+            OptionReader.load(
                 BridgeOptions.ALL,
                 Map.of(StoreOptions.ADDRESS, "https://127.0.0.1:" + secure.port),
                 shell)));

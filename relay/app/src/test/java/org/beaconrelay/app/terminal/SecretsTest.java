@@ -15,8 +15,8 @@ import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.identity.directory.BridgeFolder;
@@ -252,7 +252,7 @@ final class SecretsTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     List<String> warnings =
-        new OptionValues(BrokerOptions.ALL, Map.of(OptionSet.CONFIG, file.toString()), Map.of())
+        OptionReader.load(BrokerOptions.ALL, Map.of(OptionSet.CONFIG, file.toString()), Map.of())
             .warnings();
     assertThat(warnings).hasSize(warns ? 1 : 0).noneMatch(text -> text.contains("hunter2"));
   }

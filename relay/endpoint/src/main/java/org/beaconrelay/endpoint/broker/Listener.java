@@ -8,9 +8,9 @@ import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.machines.Grant;
-import org.beaconrelay.server.Addresses;
 
 /// An address at which a broker accepts callers, and the service that they get.
 ///
@@ -45,7 +45,9 @@ public record Listener(SocketAddress address, String service) {
 
   /// `HOST:PORT` or `unix:PATH`.
   public static String format(SocketAddress address) {
-    return address instanceof InetSocketAddress ip ? Addresses.format(ip) : "unix:" + address;
+    return address instanceof InetSocketAddress ip
+        ? new HostPort(ip.getAddress().getHostAddress(), ip.getPort()).toString()
+        : "unix:" + address;
   }
 
   private Stream<SocketAddress> addresses() {

@@ -7,10 +7,12 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.beaconrelay.app.commands.broker.BrokerConfig;
 import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -29,8 +31,8 @@ public final class BrokerInProcess implements EndpointObserver, AutoCloseable {
   public BrokerInProcess(String invitation, Path token, IoLoops loops, Consumer<String> said)
       throws IOException {
     this.said = said;
-    OptionValues values =
-        new OptionValues(
+    OptionReader values =
+        OptionReader.load(
             BrokerOptions.ALL,
             Map.of(
                 BrokerOptions.INVITE,
@@ -42,7 +44,9 @@ public final class BrokerInProcess implements EndpointObserver, AutoCloseable {
                 EndpointOptions.PROXY,
                 "off"),
             Map.of());
-    config = Objects.requireNonNull(CheckedBroker.read(values));
+    config =
+        Objects.requireNonNull(
+            CheckedBroker.check(BrokerConfig.parse(values), Purpose.START, values));
     membership = Objects.requireNonNull(config.membership());
     broker = Broker.startOn(loops.next(), config.settings(), this);
   }

@@ -4,15 +4,17 @@ import java.util.List;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.CheckedRole;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.ServiceCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// `beacon bridge`: runs a bridge until SIGTERM or SIGINT.
-public final class BridgeCommand extends ServiceCommand {
+public final class BridgeCommand extends ServiceCommand<BridgeConfig> {
   public BridgeCommand() {
-    super("bridge", BridgeOptions.ALL, BridgeOptions.ACCESS_LOG);
+    super("bridge", BridgeOptions.ALL);
   }
 
   @Override
@@ -29,8 +31,13 @@ public final class BridgeCommand extends ServiceCommand {
   }
 
   @Override
-  protected @Nullable CheckedRole configure(OptionValues values) {
-    BufferMemory.apply(values);
-    return CheckedBridge.read(values);
+  public BridgeConfig parse(OptionReader in) {
+    return BridgeConfig.parse(in);
+  }
+
+  @Override
+  protected @Nullable CheckedRole check(BridgeConfig config, Purpose purpose, Findings findings) {
+    BufferMemory.apply(config.atRestart().endpoint(), findings);
+    return CheckedBridge.check(config, purpose, findings);
   }
 }

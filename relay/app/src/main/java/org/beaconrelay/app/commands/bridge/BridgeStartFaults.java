@@ -6,8 +6,9 @@ import java.util.List;
 import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointStartFaults;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.NeededDirectories;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.base.pki.PkiException;
 import org.beaconrelay.identity.directory.BridgeFolder;
 
@@ -15,20 +16,19 @@ import org.beaconrelay.identity.directory.BridgeFolder;
 final class BridgeStartFaults {
   private BridgeStartFaults() {}
 
-  static void find(CheckedEndpoint config) {
-    if (!EndpointStartFaults.find(config, List.of())) {
+  static void find(CheckedEndpoint config, Purpose purpose, Findings findings) {
+    if (!EndpointStartFaults.find(config, List.of(), purpose, findings)) {
       return;
     }
-    OptionValues values = config.values();
-    Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
+    Path directory = config.identity().directory();
     if (directory != null && BridgeFolder.exists(directory)) {
       try {
         BridgeFolder.open(directory, InstantSource.system());
       } catch (PkiException e) {
-        values.refuseUnavailable(EndpointOptions.KEPT_IDENTITY, e.problem());
+        findings.refuseUnavailable(EndpointOptions.KEPT_IDENTITY, e.problem());
       }
     } else if (directory != null) {
-      NeededDirectories.requireCreatable(values, EndpointOptions.KEPT_IDENTITY, directory);
+      NeededDirectories.requireCreatable(findings, EndpointOptions.KEPT_IDENTITY, directory);
     }
   }
 }

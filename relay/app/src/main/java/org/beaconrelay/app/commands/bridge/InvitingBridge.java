@@ -63,7 +63,7 @@ final class InvitingBridge implements KeptIdentity {
 
   @Override
   public void prepareRelays(CheckedEndpoint next, Change change) {
-    publisher.prepare(next, change);
+    publisher.prepare(next.relays(), change);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package org.beaconrelay.app.commands.bridge;
 
-import org.beaconrelay.app.options.BridgeOptions;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.server.HostLimits;
 
 /// The default of `--max-tunnels`, derived from heap, memory and file descriptors.
@@ -29,10 +27,9 @@ public final class MaxTunnels {
 
   private MaxTunnels() {}
 
-  static int read(OptionValues values) {
+  static int ofThisHost() {
     HostLimits host = HostLimits.read();
-    int derived = derive(Runtime.getRuntime().maxMemory(), host.memoryBytes(), host.openFiles());
-    return values.get(BridgeOptions.MAX_TUNNELS, derived);
+    return derive(Runtime.getRuntime().maxMemory(), host.memoryBytes(), host.openFiles());
   }
 
   /// @param memoryBytes of the container, or else of the host

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.endpoint.CheckedEndpoint;
+import org.beaconrelay.app.endpoint.ChosenRelays;
 import org.beaconrelay.app.endpoint.RelayDefaults;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.base.net.HostPort;
@@ -39,7 +39,7 @@ final class RelayPublisher {
   /// The options that the bridge uses.
   ///
   /// @param tried ends when all its relays have connected, and there was a try to save them
-  private record InUse(CheckedEndpoint config, CountDownLatch tried) {}
+  private record InUse(ChosenRelays config, CountDownLatch tried) {}
 
   private final BridgeIdentity identity;
   private final Consumer<IOException> onFailure;
@@ -49,7 +49,7 @@ final class RelayPublisher {
   private volatile InUse inUse;
 
   /// The options that the following fields are about.
-  private CheckedEndpoint config;
+  private ChosenRelays config;
 
   /// The relays to which this process has ever connected with these options.
   private final Set<String> connected = new HashSet<>();
@@ -58,12 +58,12 @@ final class RelayPublisher {
   private boolean isReady;
   private boolean isUnsaved;
 
-  /// What was saved when this bridge last looked.
+  /// The options that were saved when this bridge last looked.
   private Map<String, String> known = Map.of();
 
   RelayPublisher(
       BridgeIdentity identity,
-      CheckedEndpoint config,
+      ChosenRelays config,
       Consumer<IOException> onFailure,
       Consumer<String> onWarning) {
     this.identity = identity;
@@ -78,7 +78,7 @@ final class RelayPublisher {
     hasProposed = true;
     try {
       known = identity.relay(); // in case the write fails
-      identity.proposeRelay(RelayDefaults.of(config));
+      identity.proposeRelay(config.passedOn());
       known = identity.relay();
     } catch (IOException e) {
       onFailure.accept(e);
@@ -109,7 +109,7 @@ final class RelayPublisher {
   }
 
   /// Makes a reload publish other options, so that an invitation after it has them. Any thread.
-  void prepare(CheckedEndpoint next, Change change) {
+  void prepare(ChosenRelays next, Change change) {
     CountDownLatch tried = new CountDownLatch(1);
     change.onCommit(
         () -> {
@@ -120,7 +120,7 @@ final class RelayPublisher {
   }
 
   /// Begins again as after a restart, if the options have changed.
-  void use(CheckedEndpoint next) {
+  void use(ChosenRelays next) {
     if (!next.equals(config)) {
       config = next;
       connected.clear();
@@ -149,7 +149,7 @@ final class RelayPublisher {
         InUse now = inUse; // first: the bridge has these options already
         use(now.config());
         publish(bridge.relays().accepting().stream().map(HostPort::toString).toList());
-        if (working().equals(config.relays())) {
+        if (working().equals(config.route().relays())) {
           now.tried().countDown();
         }
         if (!isReady && !connected.isEmpty()) {
@@ -166,7 +166,9 @@ final class RelayPublisher {
   }
 
   private List<HostPort> working() {
-    return config.relays().stream().filter(relay -> connected.contains(relay.toString())).toList();
+    return config.route().relays().stream()
+        .filter(relay -> connected.contains(relay.toString()))
+        .toList();
   }
 
   /// Saves the options if one of these relays is connected for the first time, or the last try has
@@ -179,9 +181,9 @@ final class RelayPublisher {
     }
     isUnsaved = true;
     List<HostPort> working = working();
-    Map<String, String> options = EndpointOptions.passedOn(config.values(), working);
+    Map<String, String> options = config.passedOn(working);
     try {
-      boolean isComplete = working.equals(config.relays());
+      boolean isComplete = working.equals(config.route().relays());
       Map<String, String> before = identity.relay();
       Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
       if (!isNew && !before.equals(known) && !before.equals(saved)) {
@@ -201,7 +203,7 @@ final class RelayPublisher {
       if (!pins(options).containsAll(pins(saved))) {
         onWarning.accept(
             "brokers keep trusting an earlier --relay-pin until this bridge has connected to "
-                + config.relays().stream()
+                + config.route().relays().stream()
                     .filter(relay -> !working.contains(relay))
                     .map(HostPort::toString)
                     .collect(Collectors.joining(", ")));

@@ -4,15 +4,17 @@ import java.util.List;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.CheckedRole;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.ServiceCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// `beacon broker`: runs a broker until SIGTERM or SIGINT.
-public final class BrokerCommand extends ServiceCommand {
+public final class BrokerCommand extends ServiceCommand<BrokerConfig> {
   public BrokerCommand() {
-    super("broker", BrokerOptions.ALL, /* jsonLog= */ null);
+    super("broker", BrokerOptions.ALL);
   }
 
   @Override
@@ -28,8 +30,13 @@ public final class BrokerCommand extends ServiceCommand {
   }
 
   @Override
-  protected @Nullable CheckedRole configure(OptionValues values) {
-    BufferMemory.apply(values);
-    return CheckedBroker.read(values);
+  public BrokerConfig parse(OptionReader in) {
+    return BrokerConfig.parse(in);
+  }
+
+  @Override
+  protected @Nullable CheckedRole check(BrokerConfig config, Purpose purpose, Findings findings) {
+    BufferMemory.apply(config.atRestart().endpoint(), findings);
+    return CheckedBroker.check(config, purpose, findings);
   }
 }

@@ -3,11 +3,14 @@ package org.beaconrelay.app.commands.broker;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointStartFaults;
+import org.beaconrelay.app.endpoint.RelayReload;
 import org.beaconrelay.app.options.BrokerOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.reload.Reloadable;
 import org.beaconrelay.app.reload.Reloadable.Preparation;
 import org.beaconrelay.app.reload.WithdrawalNotice;
@@ -19,35 +22,44 @@ import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.broker.SocketGroupException;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.server.HostLimits;
 
-/// The parts of a broker that a reload changes: its limit and its listeners.
+/// The parts of a broker that a reload changes: its relays, its limit and its listeners.
 ///
-/// @param config that of the start
-record BrokerReload(Broker broker, CheckedEndpoint config, Terminal terminal) {
+/// @param atStart for the options that need a restart
+record BrokerReload(Broker broker, RelayReload relays, CheckedEndpoint atStart, Terminal terminal)
+    implements Reloadable<BrokerConfig> {
   /// How long a reload looks for a bridge with a new service.
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
-  List<Reloadable> parts() {
-    return List.of(
-        new Reloadable(List.of(BrokerOptions.MAX_CONNECTIONS), this::readLimit),
-        new Reloadable(
-            List.of(BrokerOptions.LISTEN, BrokerOptions.SOCKET_MODE, BrokerOptions.SOCKET_GROUP),
-            this::readListeners));
+  @Override
+  public BrokerConfig parse(OptionReader in) {
+    return BrokerConfig.parse(in);
   }
 
-  private Preparation readLimit(OptionValues next) {
-    int maxConnections = CheckedEndpoint.readMaxConnections(next, config.role());
-    return change -> change.onCommit(() -> broker.setMaxConnections(maxConnections));
-  }
-
-  private Preparation readListeners(OptionValues next) {
-    List<Listener> listeners = next.find(BrokerOptions.LISTEN);
-    SocketAccess access = CheckedBroker.readSocketAccess(next);
-    if (listeners == null) {
-      return Preparation.NONE;
+  @Override
+  public List<Preparation> check(BrokerConfig inUse, BrokerConfig next, Findings findings) {
+    BrokerConfig.Listeners wanted = next.access().listeners();
+    List<Listener> changed =
+        wanted.equals(inUse.access().listeners()) ? null : wanted.addresses().find(findings);
+    // The next relays need not lead to the service of a listener that this reload removes.
+    List<Listener> needed = changed == null ? broker.wantedListeners() : changed;
+    List<Preparation> steps =
+        new ArrayList<>(
+            relays.check(
+                next.atReload().relays(),
+                findings,
+                (route, change) -> broker.prepareRelays(route, needed, change)));
+    int limit = next.atReload().maxConnections();
+    if (limit != inUse.atReload().maxConnections()) {
+      CheckedEndpoint.checkDescriptors(findings, limit, HostLimits.readOpenFiles());
+      steps.add(change -> change.onCommit(() -> broker.setMaxConnections(limit)));
     }
-    EndpointStartFaults.findClashes(next, config.admin(), listeners);
-    return change -> prepare(listeners, access, change);
+    if (changed != null) {
+      EndpointStartFaults.findClashes(findings, atStart.admin(), changed);
+      steps.add(change -> prepare(changed, wanted.socketAccess(), change));
+    }
+    return steps;
   }
 
   private void prepare(List<Listener> listeners, SocketAccess access, Change change)
@@ -56,9 +68,10 @@ record BrokerReload(Broker broker, CheckedEndpoint config, Terminal terminal) {
     if (!fault.isEmpty()) {
       throw new IOException("\"listen\": " + fault);
     }
+    Duration drainTimeout = atStart.config().drainTimeout();
     List<SocketAddress> earlier = broker.listeners().stream().map(Listener::address).toList();
     try {
-      broker.prepareListeners(listeners, access, config.drainTimeout(), change);
+      broker.prepareListeners(listeners, access, drainTimeout, change);
     } catch (IOException e) {
       terminal.complain(Quoted.plain(String.valueOf(e.getMessage())));
       throw new IOException(withoutValues(e), e);
@@ -67,7 +80,7 @@ record BrokerReload(Broker broker, CheckedEndpoint config, Terminal terminal) {
     change.afterCommit(
         () ->
             WithdrawalNotice.log(
-                broker.withdrawnConnections(), "connection", config.drainTimeout(), terminal));
+                broker.withdrawnConnections(), "connection", drainTimeout, terminal));
   }
 
   /// The status shows no address, path or group.

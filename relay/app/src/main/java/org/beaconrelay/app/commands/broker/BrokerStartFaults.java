@@ -9,8 +9,9 @@ import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointStartFaults;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.NeededDirectories;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
@@ -20,32 +21,36 @@ import org.beaconrelay.endpoint.broker.SocketGroupException;
 final class BrokerStartFaults {
   private BrokerStartFaults() {}
 
-  static void find(CheckedEndpoint config, List<Listener> listeners, SocketAccess access) {
-    if (!EndpointStartFaults.find(config, listeners)) {
+  static void find(
+      CheckedEndpoint config,
+      List<Listener> listeners,
+      SocketAccess access,
+      Purpose purpose,
+      Findings findings) {
+    if (!EndpointStartFaults.find(config, listeners, purpose, findings)) {
       return;
     }
-    OptionValues values = config.values();
-    Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
+    Path directory = config.identity().directory();
     if (directory != null) {
-      NeededDirectories.requireCreatable(values, EndpointOptions.KEPT_IDENTITY, directory);
+      NeededDirectories.requireCreatable(findings, EndpointOptions.KEPT_IDENTITY, directory);
     }
     for (Listener listener : listeners) {
       if (listener.address() instanceof UnixDomainSocketAddress unix) {
-        trySocket(values, unix.getPath(), access);
+        trySocket(findings, unix.getPath(), access);
       }
     }
   }
 
-  private static void trySocket(OptionValues values, Path file, SocketAccess access) {
+  private static void trySocket(Findings findings, Path file, SocketAccess access) {
     NeededDirectories.requireWritable(
-        values, BrokerOptions.LISTEN, Objects.requireNonNullElse(file.getParent(), file));
+        findings, BrokerOptions.LISTEN, Objects.requireNonNullElse(file.getParent(), file));
     try {
       access.requirePossibleAt(file);
     } catch (SocketGroupException e) {
-      values.refuseUnavailable(
+      findings.refuseUnavailable(
           BrokerOptions.SOCKET_GROUP, e.getMessage() + ". Choose one of the broker's groups");
     } catch (IOException e) {
-      values.refuseUnavailable(
+      findings.refuseUnavailable(
           BrokerOptions.LISTEN,
           "cannot listen on unix:%s: %s. Choose another path".formatted(file, IoProblems.text(e)));
     }

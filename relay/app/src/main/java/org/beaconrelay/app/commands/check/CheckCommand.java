@@ -13,8 +13,8 @@ import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionFlags;
 import org.beaconrelay.app.options.OptionHelp;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
@@ -76,21 +76,21 @@ public final class CheckCommand implements Subcommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    OptionValues values = OptionFlags.read(CheckOptions.ALL, arguments, terminal.environment());
-    List<Path> files = packaged.meantBy(values);
+    OptionReader in = OptionFlags.read(CheckOptions.ALL, arguments, terminal.environment());
+    List<Path> files = packaged.meantBy(in);
     if (!files.isEmpty()) {
       Map<String, String> environment = new HashMap<>(terminal.environment());
       environment.put(OptionSet.CONFIG.variable(), files.getFirst().toString());
-      values = OptionFlags.read(CheckOptions.ALL, arguments, environment);
+      in = OptionFlags.read(CheckOptions.ALL, arguments, environment);
     }
-    boolean isJson = values.get(CheckOptions.JSON);
+    boolean isJson = in.get(CheckOptions.JSON);
     boolean hasNoEndpoint =
         files.isEmpty()
-            && PackagedFiles.selectsNothing(values)
-            && !values.isGiven(CheckOptions.AS)
-            && values.problems().isEmpty();
+            && PackagedFiles.selectsNothing(in.values())
+            && !in.isGiven(CheckOptions.AS)
+            && in.problems().isEmpty();
     CheckConclusion conclusion =
-        hasNoEndpoint ? new CheckConclusion(withoutEndpoint(), null, null) : check(values, files);
+        hasNoEndpoint ? new CheckConclusion(withoutEndpoint(), null, null) : check(in, files);
     if (isJson) {
       CheckOutput.printJson(conclusion, terminal);
     } else {
@@ -113,15 +113,15 @@ public final class CheckCommand implements Subcommand {
   }
 
   /// @param files see [PackagedFiles#meantBy]
-  private static CheckConclusion check(OptionValues values, List<Path> files) {
-    Duration timeout = values.get(CheckOptions.TIMEOUT);
-    boolean isOnlyConfiguration = values.get(OptionSet.CHECK_CONFIG);
+  private static CheckConclusion check(OptionReader in, List<Path> files) {
+    Duration timeout = in.get(CheckOptions.TIMEOUT);
+    boolean isOnlyConfiguration = in.get(OptionSet.CHECK_CONFIG);
     // Without the file, every required option would be reported as missing.
     boolean isUnreadable = !files.isEmpty() && !Files.isReadable(files.getFirst());
-    CheckConfig.Subject subject = isUnreadable ? null : CheckConfig.read(values);
-    List<Section> sections = new ArrayList<>(List.of(configuration(values, files)));
-    Role role = CheckConfig.isOfBridge(values) ? Role.BRIDGE : Role.BROKER;
-    if (subject == null || !values.problems().isEmpty() || isOnlyConfiguration) {
+    CheckConfig.Subject subject = isUnreadable ? null : CheckConfig.read(in);
+    List<Section> sections = new ArrayList<>(List.of(configuration(in, files)));
+    Role role = CheckConfig.isOfBridge(in) ? Role.BRIDGE : Role.BROKER;
+    if (subject == null || !in.problems().isEmpty() || isOnlyConfiguration) {
       return new CheckConclusion(new Report(sections, List.of(), Reach.UNKNOWN), role, null);
     }
     CompletableFuture<Section> store =
@@ -154,10 +154,10 @@ public final class CheckCommand implements Subcommand {
         process);
   }
 
-  private static Section configuration(OptionValues values, List<Path> files) {
+  private static Section configuration(OptionReader in, List<Path> files) {
     List<Line> lines = new ArrayList<>();
-    values.problems().lines().forEach(problem -> lines.add(line(Status.FAIL, problem)));
-    values.warnings().stream()
+    in.problems().lines().forEach(problem -> lines.add(line(Status.FAIL, problem)));
+    in.warnings().stream()
         .filter(
             warning ->
                 !warning.equals(CheckedBroker.ONLY_IN_MEMORY)) // harmful advice if it was used
@@ -168,7 +168,7 @@ public final class CheckCommand implements Subcommand {
     if (!files.isEmpty()) {
       lines.addFirst(packageLine(files));
     }
-    return new Section(CheckConfig.isOfBridge(values) ? "bridge" : "broker", lines);
+    return new Section(CheckConfig.isOfBridge(in) ? "bridge" : "broker", lines);
   }
 
   private static Line packageLine(List<Path> files) {

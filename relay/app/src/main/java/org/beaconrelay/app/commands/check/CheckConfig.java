@@ -15,15 +15,20 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.beaconrelay.app.commands.bridge.BridgeConfig;
 import org.beaconrelay.app.commands.bridge.CheckedBridge;
+import org.beaconrelay.app.commands.broker.BrokerConfig;
 import org.beaconrelay.app.commands.broker.CheckedBroker;
 import org.beaconrelay.app.endpoint.BufferMemory;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.CheckOptions;
-import org.beaconrelay.app.options.EndpointOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.values.PerService;
 import org.beaconrelay.base.files.FileRights;
 import org.beaconrelay.base.net.HostPort;
@@ -51,7 +56,7 @@ final class CheckConfig {
   /// A bridge that runs has links at the relay, or replaces them within this time.
   private static final Duration MAX_PAIRING_TIME = Duration.ofSeconds(5);
 
-  /// What is tested.
+  /// The subject of the tests.
   ///
   /// @param store null unless it is a bridge with a secret store
   /// @param process null if the running process cannot be asked
@@ -66,65 +71,77 @@ final class CheckConfig {
   private CheckConfig() {}
 
   /// Whether the options are those of a bridge.
-  static boolean isOfBridge(OptionValues values) {
-    String side = values.find(CheckOptions.AS);
-    return side == null ? values.isGiven(BridgeOptions.SERVICES) : side.equals("bridge");
+  static boolean isOfBridge(OptionReader in) {
+    String side = in.find(CheckOptions.AS);
+    return side == null ? in.isGiven(BridgeOptions.SERVICES) : side.equals("bridge");
   }
 
   /// @return null or not usable if `values` has problems afterwards
-  static @Nullable Subject read(OptionValues values) {
-    if (!values.isGiven(CheckOptions.AS)
-        && values.isGiven(BridgeOptions.SERVICES)
-        && (values.isGiven(BrokerOptions.LISTEN) || values.isGiven(BrokerOptions.INVITE))) {
-      values.refuse(
+  static @Nullable Subject read(OptionReader in) {
+    if (!in.isGiven(CheckOptions.AS)
+        && in.isGiven(BridgeOptions.SERVICES)
+        && (in.isGiven(BrokerOptions.LISTEN) || in.isGiven(BrokerOptions.INVITE))) {
+      in.refuse(
           BridgeOptions.SERVICES,
           "is for a bridge, but other options are for a broker: add --as broker or --as bridge");
       return null;
     }
-    boolean isOfBridge = isOfBridge(values);
-    values.requireFileOf(
-        isOfBridge ? BridgeOptions.ALL : BrokerOptions.ALL, isOfBridge ? "bridge" : "broker");
-    BufferMemory.read(values, HostLimits.read().memoryBytes());
-    ServiceNames names = names(values);
-    return isOfBridge ? bridge(values, names) : broker(values, names);
+    boolean isOfBridge = isOfBridge(in);
+    requireFileOf(
+        isOfBridge ? BridgeOptions.ALL : BrokerOptions.ALL, isOfBridge ? "bridge" : "broker", in);
+    Purpose purpose = in.get(OptionSet.CHECK_CONFIG) ? Purpose.CHECK_CONFIG : Purpose.READ;
+    ServiceNames names = names(in);
+    return isOfBridge ? bridge(in, purpose, names) : broker(in, purpose, names);
   }
 
-  private static void warnIfUnwritable(OptionValues values) {
-    Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
+  /// Adds a problem for each key in the file of `--config` that the role would not take.
+  private static void requireFileOf(OptionSet ofRole, String role, Findings findings) {
+    for (Option<?> option : CheckOptions.ALL.all()) {
+      if (!findings.values().isOverridden(option) && !ofRole.all().contains(option)) {
+        findings.refuse(
+            option, "a %s does not start with this key in its file: remove it".formatted(role));
+      }
+    }
+  }
+
+  private static void warnIfUnwritable(@Nullable Path directory, OptionReader in) {
     Path existing = directory == null ? null : directory.toAbsolutePath();
     while (existing != null && !Files.exists(existing)) {
       existing = existing.getParent();
     }
     if (existing != null && !(Files.isDirectory(existing) && Files.isWritable(existing))) {
-      values.warn(
+      in.warn(
           FileRights.ownUser()
               + " cannot write to --identity. The broker needs that for its certificates");
     }
   }
 
-  private static ServiceNames names(OptionValues values) {
+  private static ServiceNames names(OptionReader in) {
     Map<String, String> hosts = new HashMap<>();
-    for (PerService<String> name : values.get(CheckOptions.TLS_NAMES, List.of())) {
+    for (PerService<String> name : in.list(CheckOptions.TLS_NAMES)) {
       if (hosts.put(name.service(), name.value()) != null) {
-        values.refuse(CheckOptions.TLS_NAMES, "give one name for each service, as SERVICE=HOST");
+        in.refuse(CheckOptions.TLS_NAMES, "give one name for each service, as SERVICE=HOST");
       }
     }
-    if (!values.isGiven(CheckOptions.TLS_NAMES)) {
-      values.refuse(CheckOptions.TLS_CA, "has no effect without --tls-name");
+    if (!in.isGiven(CheckOptions.TLS_NAMES)) {
+      in.refuse(CheckOptions.TLS_CA, "has no effect without --tls-name");
     }
-    return new ServiceNames(hosts, CertificateFiles.authorities(values, CheckOptions.TLS_CA));
+    return new ServiceNames(
+        hosts, CertificateFiles.authorities(in, CheckOptions.TLS_CA, in.find(CheckOptions.TLS_CA)));
   }
 
-  private static @Nullable Subject broker(OptionValues values, ServiceNames names) {
-    boolean hasListeners = values.isGiven(BrokerOptions.LISTEN);
+  private static @Nullable Subject broker(OptionReader in, Purpose purpose, ServiceNames names) {
+    boolean hasListeners = in.isGiven(BrokerOptions.LISTEN);
     // A broker needs the option. The check listens nowhere.
-    values.addDefaults(Map.of(BrokerOptions.LISTEN.key(), "127.0.0.1:0"), "check");
-    CheckedBroker config = CheckedBroker.read(values);
+    in.adopt(BrokerOptions.LISTEN, "127.0.0.1:0", "check");
+    BrokerConfig parsed = BrokerConfig.parse(in);
+    BufferMemory.check(parsed.atRestart().endpoint(), HostLimits.read().memoryBytes(), in);
+    CheckedBroker config = CheckedBroker.check(parsed, purpose, in);
     if (config == null) {
       return null;
     }
-    if (values.problems().isEmpty()) { // else --check-config may have reported it
-      warnIfUnwritable(values);
+    if (in.problems().isEmpty()) { // else --check-config may have reported it
+      warnIfUnwritable(config.endpoint().identity().directory(), in);
     }
     return new Subject(
         new BrokerCheck.Settings(
@@ -137,7 +154,7 @@ final class CheckConfig {
                     .collect(Collectors.toSet())
                 : Set.of(),
             Collections.min(List.of(config.settings().waitTimeout(), MAX_PAIRING_TIME)),
-            config.endpoint().requirePostQuantum(),
+            config.settings().requirePostQuantum(),
             names),
         null,
         ProcessCheck.of(config.endpoint()),
@@ -145,8 +162,10 @@ final class CheckConfig {
         Set.of());
   }
 
-  private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {
-    CheckedBridge config = CheckedBridge.read(values);
+  private static @Nullable Subject bridge(OptionReader in, Purpose purpose, ServiceNames names) {
+    BridgeConfig parsed = BridgeConfig.parse(in);
+    BufferMemory.check(parsed.atRestart().endpoint(), HostLimits.read().memoryBytes(), in);
+    CheckedBridge config = CheckedBridge.check(parsed, purpose, in);
     if (config == null) {
       return null;
     }
@@ -155,14 +174,14 @@ final class CheckConfig {
       if (!name.isEmpty()
           && services.stream()
               .noneMatch(service -> BridgeCheck.nameOf(service, services).equals(name))) {
-        values.refuse(CheckOptions.TLS_NAMES, "--service has no service with the name " + name);
+        in.refuse(CheckOptions.TLS_NAMES, "--service has no service with the name " + name);
       }
     }
     return new Subject(
         new BridgeCheck.Settings(
             config.endpoint().route(),
             config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
-            hashesOf(config, values),
+            hashesOf(config, in),
             services,
             names),
         config.store() == null
@@ -171,7 +190,11 @@ final class CheckConfig {
         ProcessCheck.of(config.endpoint()),
         AnswerCheck.ofBridge(services),
         services.stream()
-            .filter(service -> isAt(CheckedBridge.healthUrl(service), service))
+            .filter(
+                service ->
+                    isAt(
+                        parsed.access().services().healthChecks().get(service.offeredName()),
+                        service))
             .map(service -> BridgeCheck.nameOf(service, services))
             .collect(Collectors.toSet()));
   }
@@ -182,10 +205,10 @@ final class CheckConfig {
         && Urls.server(url).toString().equalsIgnoreCase(target.toString());
   }
 
-  private static BridgeCheck.Hashes hashesOf(CheckedBridge config, OptionValues values) {
+  private static BridgeCheck.Hashes hashesOf(CheckedBridge config, OptionReader in) {
     VersionedEntries store = config.store();
-    Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
-    Duration timeout = values.get(CheckOptions.TIMEOUT);
+    Path directory = config.endpoint().identity().directory();
+    Duration timeout = in.get(CheckOptions.TIMEOUT);
     return () -> {
       if (store != null) {
         // A store that hangs must leave time to the hops, or the first one would get the blame.

@@ -10,6 +10,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
@@ -41,11 +42,11 @@ record PackagedFiles(Path folder) {
   /// The files that are in use on this host, the broker's first: its check covers the whole path.
   ///
   /// @return none if the options select something themselves
-  List<Path> meantBy(OptionValues values) {
-    if (!selectsNothing(values)) {
+  List<Path> meantBy(OptionReader in) {
+    if (!selectsNothing(in.values())) {
       return List.of();
     }
-    String side = values.find(CheckOptions.AS);
+    String side = in.find(CheckOptions.AS);
     return (side == null ? Stream.of("broker", "bridge") : Stream.of(side))
         .map(each -> folder.resolve(each + ".conf"))
         .filter(PackagedFiles::isInUse)
@@ -58,14 +59,14 @@ record PackagedFiles(Path folder) {
     if (Files.notExists(file)) {
       return false;
     }
-    OptionValues values =
-        new OptionValues(CheckOptions.ALL, Map.of(OptionSet.CONFIG, file.toString()), Map.of());
-    return !values.problems().isEmpty()
+    OptionReader in =
+        OptionReader.load(CheckOptions.ALL, Map.of(OptionSet.CONFIG, file.toString()), Map.of());
+    return !in.problems().isEmpty()
         || Stream.<Option<?>>of(
                 BrokerOptions.LISTEN,
                 BrokerOptions.INVITE,
                 BridgeOptions.SERVICES,
                 EndpointOptions.RELAYS)
-            .anyMatch(values::isGiven);
+            .anyMatch(in::isGiven);
   }
 }

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.List;
 import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.ClusterOptions;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.app.values.MemberNames;
@@ -17,14 +17,15 @@ import org.beaconrelay.cluster.ClusterSettings;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration of a relay that has replicas.
+/// A [ClusterConfig] with its address and certificates.
 ///
 /// @param identity the certificates of the settings
 record CheckedCluster(ClusterSettings settings, ClusterIdentity identity) {
 
   /// @return null if the relay has no replicas, or there are problems
-  static @Nullable CheckedCluster read(OptionValues values, boolean requireProof) {
-    InetSocketAddress listen = values.get(ClusterOptions.LISTEN).orElse(null);
+  static @Nullable CheckedCluster check(
+      ClusterConfig config, boolean requireProof, Findings findings) {
+    InetSocketAddress listen = config.listen().get(findings).orElse(null);
     if (listen == null) {
       for (Option<?> option :
           List.of(
@@ -33,68 +34,63 @@ record CheckedCluster(ClusterSettings settings, ClusterIdentity identity) {
               ClusterOptions.CERT,
               ClusterOptions.KEY,
               ClusterOptions.CA)) {
-        values.refuse(option, "needs %s too".formatted(ClusterOptions.LISTEN.usage()));
+        findings.refuse(option, "needs %s too".formatted(ClusterOptions.LISTEN.usage()));
       }
       return null;
     }
     if (listen.getPort() == HostPorts.MAX_PORT) {
-      values.refuse(ClusterOptions.LISTEN, "must leave the next port for hops: use a lower one");
+      findings.refuse(ClusterOptions.LISTEN, "must leave the next port for hops: use a lower one");
     }
-    List<MemberName> members = members(values, listen.getPort());
-    ClusterIdentity identity = identity(values);
-    return members == null || identity == null
+    List<MemberName> members = members(config, listen.getPort(), findings);
+    ClusterIdentity identity = identity(config, findings);
+    return members.isEmpty() || identity == null
         ? null
         : new CheckedCluster(
             new ClusterSettings(listen, members, HostNames::lookUpOrLast, identity, requireProof),
             identity);
   }
 
-  private static @Nullable List<MemberName> members(OptionValues values, int port) {
-    List<MemberName> peers = values.find(ClusterOptions.PEERS);
-    MemberName name = values.find(ClusterOptions.DNS);
-    if (values.isGiven(ClusterOptions.PEERS) && values.isGiven(ClusterOptions.DNS)) {
-      values.refuse(
+  private static List<MemberName> members(ClusterConfig config, int port, Findings findings) {
+    if (findings.isGiven(ClusterOptions.PEERS) && findings.isGiven(ClusterOptions.DNS)) {
+      findings.refuse(
           ClusterOptions.DNS, "cannot be combined with --cluster-peers: remove one of them");
-    } else if (!values.isGiven(ClusterOptions.PEERS) && !values.isGiven(ClusterOptions.DNS)) {
-      values.refuse(
+    } else if (!findings.isGiven(ClusterOptions.PEERS) && !findings.isGiven(ClusterOptions.DNS)) {
+      findings.refuse(
           ClusterOptions.LISTEN,
           "needs %s or %s too".formatted(ClusterOptions.PEERS.usage(), ClusterOptions.DNS.usage()));
     }
-    List<MemberName> members = name == null ? peers : List.of(name);
-    return members == null
-        ? null
-        : members.stream()
-            .map(
-                member ->
-                    member.port() == MemberNames.NO_PORT
-                        ? new MemberName(member.host(), port)
-                        : member)
-            .toList();
+    return config.members().stream()
+        .map(
+            member ->
+                member.port() == MemberNames.NO_PORT ? new MemberName(member.host(), port) : member)
+        .toList();
   }
 
-  private static @Nullable ClusterIdentity identity(OptionValues values) {
+  private static @Nullable ClusterIdentity identity(ClusterConfig config, Findings findings) {
     for (Option<?> option : List.of(ClusterOptions.CERT, ClusterOptions.KEY, ClusterOptions.CA)) {
-      if (!values.isGiven(option)) {
-        values.refuse(ClusterOptions.LISTEN, "needs %s too".formatted(option.usage()));
+      if (!findings.isGiven(option)) {
+        findings.refuse(ClusterOptions.LISTEN, "needs %s too".formatted(option.usage()));
       }
     }
     CertificateFiles.Content own =
-        CertificateFiles.read(values, ClusterOptions.CERT, ClusterOptions.KEY);
-    Path authoritiesFile = values.find(ClusterOptions.CA);
-    List<X509Certificate> authorities = CertificateFiles.authorities(values, ClusterOptions.CA);
+        CertificateFiles.read(
+            findings, ClusterOptions.CERT, config.chain(), ClusterOptions.KEY, config.key());
+    Path authoritiesFile = config.ca();
+    List<X509Certificate> authorities =
+        CertificateFiles.authorities(findings, ClusterOptions.CA, authoritiesFile);
     if (own == null || authoritiesFile == null || authorities == null) {
       return null;
     }
     ClusterIdentity identity =
-        values.read(
-            ClusterOptions.CERT, _ -> new ClusterIdentity(own, authoritiesFile, authorities));
+        findings.read(
+            ClusterOptions.CERT, own, _ -> new ClusterIdentity(own, authoritiesFile, authorities));
     if (identity != null && ExpiryWarnings.isDue(identity.certificate(), Instant.now())) {
-      values.warn(ClusterIdentity.EXPIRY_ADVICE.formatted(identity.get().expires()));
+      findings.warn(ClusterIdentity.EXPIRY_ADVICE.formatted(identity.get().expires()));
     }
     return identity;
   }
 
-  /// Where the relay accepts hops: the port after that of the cluster.
+  /// Where the relay accepts hops: the port after the port of `--cluster-listen`.
   InetSocketAddress hops() {
     InetSocketAddress listen = settings.listen();
     return new InetSocketAddress(

@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.beaconrelay.app.commands.doctor.Host;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.CheckedRole;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.ConfigFile;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
@@ -16,17 +17,17 @@ import org.beaconrelay.server.transport.EventLoops;
 import org.beaconrelay.server.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// A valid configuration of a relay.
+/// A relay whose options have passed the checks of the host.
 ///
 /// @param tls the outer TLS of the settings
 /// @param hashes the allowed info_hashes of the settings, or null
 /// @param admin address of the admin port, if there is one
-/// @param log what is logged about links
+/// @param log the settings of the connection log
 /// @param cluster the other replicas, or null
 /// @param transportReason why the relay uses this transport
 /// @param host the host that defaults depend on
-/// @param values what the configuration was made from
 public record CheckedRelay(
+    RelayConfig config,
     RelaySettings settings,
     RelayTls tls,
     @Nullable HashList hashes,
@@ -34,25 +35,26 @@ public record CheckedRelay(
     LogSettings log,
     @Nullable CheckedCluster cluster,
     String transportReason,
-    Host host,
-    OptionValues values)
+    Host host)
     implements CheckedRole {
 
   @Override
-  public int run(String configLine, Terminal terminal) {
+  public int run(Findings findings, @Nullable ConfigFile file, Terminal output) {
+    Terminal terminal = log.destination().isStandardOutput() ? output.withoutOut() : output;
     EventLoops loops;
     try {
       loops = Relay.createLoops(settings.engine());
     } catch (RelayStartException e) {
       String why = String.valueOf(e.getMessage());
       if (settings.engine().transport() == Transport.EPOLL
-          || !values.get(RelayOptions.TRANSPORT).equals("auto")) {
+          || Transport.IO_URING.label().equals(config.atRestart().engine().transport())) {
         terminal.complain(why + ". Choose another --transport, or fewer --event-loops");
         return ExitCode.UNAVAILABLE;
       }
       terminal.warn(why + ". The relay uses epoll instead");
-      values.show(RelayOptions.TRANSPORT, Transport.EPOLL.label());
+      findings.show(RelayOptions.TRANSPORT, Transport.EPOLL.label());
       return new CheckedRelay(
+              config,
               settings.withTransport(Transport.EPOLL),
               tls,
               hashes,
@@ -60,10 +62,9 @@ public record CheckedRelay(
               log,
               cluster,
               why,
-              host,
-              values)
-          .run(values.line(), terminal);
+              host)
+          .run(findings, file, output);
     }
-    return new RelayProcess(this, loops, terminal).run(configLine);
+    return new RelayProcess(this, loops, terminal).run(findings, file);
   }
 }

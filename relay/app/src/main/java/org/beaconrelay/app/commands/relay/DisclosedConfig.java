@@ -17,11 +17,11 @@ import org.beaconrelay.server.settings.RelaySettings;
 /// [Option.Data#ADDS_DATA] needs no code here.
 ///
 /// @param inUse the values after the last reload
-record DisclosedConfig(CheckedRelay config, Supplier<OptionValues> inUse) implements ConfigFacts {
+record DisclosedConfig(CheckedRelay checked, Supplier<OptionValues> inUse) implements ConfigFacts {
   @Override
   public SequencedMap<String, String> options() {
     OptionValues values = inUse.get();
-    Map<Option<?>, String> derived = derived(config.settings());
+    Map<Option<?>, String> derived = derived(checked.settings());
     SequencedMap<String, String> options = new LinkedHashMap<>();
     for (Option<?> option : RelayOptions.ALL.all()) {
       if (option.data() == Option.Data.ADDS_DATA) {
@@ -51,11 +51,11 @@ record DisclosedConfig(CheckedRelay config, Supplier<OptionValues> inUse) implem
   @Override
   public SequencedMap<String, List<X509Certificate>> certificates() {
     SequencedMap<String, List<X509Certificate>> certificates = new LinkedHashMap<>();
-    RelayIdentity own = config.tls().identity();
+    RelayIdentity own = checked.tls().identity();
     if (own != null) {
       certificates.put(RelayOptions.TLS.key(), own.certificate().chain());
     }
-    CheckedCluster cluster = config.cluster();
+    CheckedCluster cluster = checked.cluster();
     if (cluster != null) {
       certificates.put(ClusterOptions.CERT.key(), List.of(cluster.identity().certificate()));
       certificates.put(ClusterOptions.CA.key(), cluster.identity().get().authorities());

@@ -7,7 +7,6 @@ import org.beaconrelay.app.commands.doctor.KernelLimits;
 import org.beaconrelay.app.commands.doctor.LimitFindings;
 import org.beaconrelay.app.commands.doctor.LimitFindings.LoadBalancer;
 import org.beaconrelay.app.commands.doctor.ScaleFindings;
-import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.server.HostLimits;
 import org.beaconrelay.server.settings.RelaySettings;
 
@@ -17,24 +16,24 @@ final class HostWarnings {
   private HostWarnings() {}
 
   /// Does not suggest more links or pipes to an operator who has set a number.
-  static List<String> of(CheckedRelay config, KernelLimits kernel) {
-    RelaySettings settings = config.settings();
-    HostLimits limits = config.host().limits();
-    long heapBytes = config.host().heapBytes();
+  static List<String> of(CheckedRelay checked, KernelLimits kernel) {
+    RelaySettings settings = checked.settings();
+    HostLimits limits = checked.host().limits();
+    long heapBytes = checked.host().heapBytes();
     LimitFindings checks = new LimitFindings(limits);
     List<Finding> findings = new ArrayList<>();
     ScaleFindings scale =
         new ScaleFindings(kernel, limits.memoryBytes(), settings.limits().maxLinks());
-    if (config.values().isGiven(RelayOptions.MAX_LINKS)) {
+    if (checked.config().atRestart().maxLinks() != null) {
       // Not for the default, which exceeds the memory of every small relay.
       findings.add(scale.linkMemory());
     } else {
       findings.add(
-          checks.descriptors(settings.engine().eventLoops(), config.host().roomForLinks()));
+          checks.descriptors(settings.engine().eventLoops(), checked.host().roomForLinks()));
     }
     findings.addAll(scale.sysctls(settings.engine().transport()));
     long budgetBytes = settings.engine().pipeBudgetBytes();
-    if (!config.values().isGiven(RelayOptions.PIPE_BUDGET)) {
+    if (checked.config().atRestart().engine().pipeBudgetBytes() == null) {
       findings.add(checks.pipePages(limits.wantedPipeBudgetBytes()));
     } else if (budgetBytes > limits.maxPipeBytes()) {
       findings.add(checks.pipePages(budgetBytes));

@@ -4,17 +4,19 @@ import java.util.List;
 import java.util.Objects;
 import org.beaconrelay.app.commands.doctor.Host;
 import org.beaconrelay.app.options.CheckedRole;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.options.ServiceCommand;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// `beacon relay`: runs the relay until SIGTERM or SIGINT.
-public final class RelayCommand extends ServiceCommand {
+public final class RelayCommand extends ServiceCommand<RelayConfig> {
   public static final String NAME = "relay";
 
   public RelayCommand() {
-    super(NAME, RelayOptions.ALL, RelayOptions.CONNECTION_LOG);
+    super(NAME, RelayOptions.ALL);
   }
 
   @Override
@@ -28,17 +30,22 @@ public final class RelayCommand extends ServiceCommand {
   }
 
   @Override
-  protected CheckedRole configure(OptionValues values) {
-    CheckedRelay config = RelayHostCheck.read(values, Host.read());
-    if (values.problems().isEmpty()) {
-      RelayStartFaults.find(config);
-    }
-    return config;
+  public RelayConfig parse(OptionReader in) {
+    return RelayConfig.parse(in);
   }
 
   @Override
-  protected int wantedEventLoops(OptionValues values) {
+  protected CheckedRole check(RelayConfig config, Purpose purpose, Findings findings) {
+    CheckedRelay checked = RelayHostCheck.check(config, Host.read(), purpose, findings);
+    if (findings.problems().isEmpty()) {
+      RelayStartFaults.find(checked, purpose, findings);
+    }
+    return checked;
+  }
+
+  @Override
+  protected int wantedEventLoops(RelayConfig config) {
     return Objects.requireNonNullElse(
-        values.find(RelayOptions.EVENT_LOOPS), super.wantedEventLoops(values));
+        config.atRestart().engine().eventLoops(), super.wantedEventLoops(config));
   }
 }

@@ -2,11 +2,10 @@ package org.beaconrelay.app.commands.relay;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.app.commands.doctor.Host;
-import org.beaconrelay.app.options.LogOptions;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.values.ListenAddresses;
 import org.beaconrelay.app.values.Sizes;
@@ -16,97 +15,100 @@ import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.LimitSettings;
 import org.beaconrelay.server.settings.ListenSettings;
 import org.beaconrelay.server.settings.RelaySettings;
-import org.beaconrelay.server.settings.TimeoutSettings;
 import org.beaconrelay.server.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// The reader that makes a [CheckedRelay] from the values of the options.
+/// The check of a [RelayConfig] against the host. It derives defaults, and reads files.
 final class RelayHostCheck {
   private static final long MIN_BUDGET_BYTES_PER_LOOP = 65_536;
 
-  private final OptionValues values;
+  private final RelayConfig config;
+  private final RelayConfig.AtRestart fixed;
   private final Host host;
+  private final Findings findings;
 
-  private RelayHostCheck(OptionValues values, Host host) {
-    this.values = values;
+  private RelayHostCheck(RelayConfig config, Host host, Findings findings) {
+    this.config = config;
+    this.fixed = config.atRestart();
     this.host = host;
+    this.findings = findings;
   }
 
-  /// @return usable only if `values` has no problems afterwards
-  static CheckedRelay read(OptionValues values, Host host) {
-    return new RelayHostCheck(values, host).read();
+  /// @return usable only if `findings` has no problems afterwards
+  static CheckedRelay check(RelayConfig config, Host host, Purpose purpose, Findings findings) {
+    return new RelayHostCheck(config, host, findings).check(purpose);
   }
 
-  private CheckedRelay read() {
+  private CheckedRelay check(Purpose purpose) {
     List<InetSocketAddress> addresses =
-        values.get(RelayOptions.LISTEN, ListenAddresses.everywhere(host.ipv6()));
-    RelayTls tls = RelayTls.read(values);
+        findings.orDerived(
+            RelayOptions.LISTEN,
+            fixed.listen().find(findings),
+            ListenAddresses.everywhere(host.ipv6()));
+    RelayTls tls = RelayTls.load(fixed.tls(), findings);
     TransportChoice choice = transport();
     int eventLoops =
-        values.get(RelayOptions.EVENT_LOOPS, Math.min(host.cores(), RelayOptions.MAX_EVENT_LOOPS));
+        findings.orDerived(
+            RelayOptions.EVENT_LOOPS,
+            fixed.engine().eventLoops(),
+            Math.min(host.cores(), RelayOptions.MAX_EVENT_LOOPS));
     DescriptorPlan plan = descriptorPlan(eventLoops);
     EngineSettings engine = engine(choice.transport(), eventLoops, plan);
-    RelayRules rules = new RelayRules(values);
-    LimitSettings limits = rules.limits(maxLinks(plan, eventLoops));
-    TimeoutSettings timeouts = timeouts();
-    HashList hashes = hashes(timeouts.removal());
-    boolean requireProof = values.get(RelayOptions.REQUIRE_PROOF);
-    CheckedCluster cluster = CheckedCluster.read(values, requireProof);
+    LimitSettings limits = config.limits(maxLinks(plan, eventLoops));
+    HashList hashes = fixed.hashFile().map(this::hashes).orElse(null);
+    CheckedCluster cluster = CheckedCluster.check(fixed.cluster(), fixed.requireProof(), findings);
+    warnOfOpenProxies(config, findings);
     return new CheckedRelay(
+        config,
         new RelaySettings(
-            new ListenSettings(addresses, tls.identity(), requireProof),
-            rules.access(hashes),
+            new ListenSettings(addresses, tls.identity(), fixed.requireProof()),
+            config.access(hashes),
             engine,
             limits,
-            timeouts,
+            fixed.timeouts(),
             cluster == null ? null : cluster.hops()),
         tls,
         hashes,
-        values.get(RelayOptions.ADMIN),
-        LogOptions.ofRelay(values),
+        fixed.admin().get(findings),
+        fixed.log().check(purpose, findings),
         cluster,
         choice.reason(),
-        host,
-        values);
+        host);
   }
 
-  private @Nullable HashList hashes(Duration removalDelay) {
-    Path file = values.get(RelayOptions.ALLOW_HASH_FILE).orElse(null);
-    if (file == null) {
-      return null;
+  static void warnOfOpenProxies(RelayConfig config, Findings findings) {
+    if (config.atRestart().proxies().stream().anyMatch(range -> range.prefixLength() == 0)) {
+      findings.warn(
+          "proxy-protocol-from contains all addresses: every client can claim any source address."
+              + " Name only your proxies");
     }
+  }
+
+  private @Nullable HashList hashes(Path file) {
     HashList hashes =
-        values.read(RelayOptions.ALLOW_HASH_FILE, _ -> new HashList(file, removalDelay));
+        findings.read(
+            RelayOptions.ALLOW_HASH_FILE,
+            file,
+            _ -> new HashList(file, fixed.timeouts().removal()));
     if (hashes != null && hashes.size() == 0) {
-      values.warn("allow-hash-file %s is empty: every announce is rejected".formatted(file));
+      findings.warn("allow-hash-file %s is empty: every announce is rejected".formatted(file));
     }
     if (hashes != null && !hashes.warning().isEmpty()) {
-      values.warn("allow-hash-file %s %s".formatted(file, hashes.warning()));
+      findings.warn("allow-hash-file %s %s".formatted(file, hashes.warning()));
     }
     return hashes;
   }
 
-  private TimeoutSettings timeouts() {
-    return new TimeoutSettings(
-        values.get(RelayOptions.HANDSHAKE_TIMEOUT),
-        values.get(RelayOptions.MAX_WAIT),
-        values.get(RelayOptions.IDLE_TIMEOUT),
-        values.get(RelayOptions.HALF_CLOSE_TIMEOUT),
-        values.get(RelayOptions.KEEPALIVE),
-        values.get(RelayOptions.USER_TIMEOUT),
-        values.get(RelayOptions.DRAIN_TIMEOUT));
-  }
-
   /// Does not try io_uring if epoll is wanted.
   private TransportChoice transport() {
-    String wanted = values.get(RelayOptions.TRANSPORT, "auto");
+    String wanted = findings.orDerived(RelayOptions.TRANSPORT, fixed.engine().transport(), "auto");
     if (wanted.equals(Transport.EPOLL.label())) {
       return new TransportChoice(Transport.EPOLL, "configured");
     }
     String fault = host.ioUringProbe().get();
     if (wanted.equals(Transport.IO_URING.label())) {
       if (fault != null) {
-        values.refuseUnavailable(
+        findings.refuseUnavailable(
             RelayOptions.TRANSPORT,
             "io_uring cannot be used here (%s); write auto or epoll".formatted(fault));
       }
@@ -116,7 +118,7 @@ final class RelayHostCheck {
         fault == null
             ? new TransportChoice(Transport.IO_URING, "io_uring is available")
             : new TransportChoice(Transport.EPOLL, "io_uring is not available: " + fault);
-    values.show(RelayOptions.TRANSPORT, choice.transport().label());
+    findings.show(RelayOptions.TRANSPORT, choice.transport().label());
     return choice;
   }
 
@@ -125,11 +127,12 @@ final class RelayHostCheck {
   private EngineSettings engine(Transport transport, int eventLoops, DescriptorPlan plan) {
     long minBudgetBytes = MIN_BUDGET_BYTES_PER_LOOP * eventLoops;
     long budgetBytes =
-        values.get(
+        findings.orDerived(
             RelayOptions.PIPE_BUDGET,
+            fixed.engine().pipeBudgetBytes(),
             Math.max(minBudgetBytes, host.limits().defaultPipeBudgetBytes()));
     if (budgetBytes < minBudgetBytes) {
-      values.refuse(
+      findings.refuse(
           RelayOptions.PIPE_BUDGET,
           "too small: at least %s for %d event loops"
               .formatted(Sizes.format(minBudgetBytes), eventLoops));
@@ -138,23 +141,23 @@ final class RelayHostCheck {
     return new EngineSettings(
         transport,
         eventLoops,
-        values.get(RelayOptions.DATA_PATH),
+        fixed.engine().dataPath(),
         pipeSizeBytes(budgetBytes / eventLoops),
         budgetBytes,
         plan.maxPipes());
   }
 
   private int pipeSizeBytes(long budgetBytesPerLoop) {
-    int bytes = Math.toIntExact(values.get(RelayOptions.PIPE_SIZE));
+    int bytes = fixed.engine().pipeSizeBytes();
     if (bytes > budgetBytesPerLoop) {
-      values.refuse(
+      findings.refuse(
           RelayOptions.PIPE_SIZE,
           "larger than the pipe budget of one event loop, %s: lower it, or raise --pipe-budget"
               .formatted(Sizes.format(budgetBytesPerLoop)));
     }
     int kernelMaxBytes = host.limits().pipeMaxSizeBytes();
     if (bytes > kernelMaxBytes && !host.limits().privileged()) {
-      values.warn(
+      findings.warn(
           "the kernel allows no pipes of %s, so they get 64KiB. Set the sysctl fs.pipe-max-size=%d, or use --pipe-size %s"
               .formatted(Sizes.format(bytes), bytes, Sizes.format(kernelMaxBytes)));
     }
@@ -165,7 +168,7 @@ final class RelayHostCheck {
     try {
       return DescriptorPlan.of(host.limits().openFiles(), eventLoops);
     } catch (IllegalArgumentException e) {
-      values.problems().add("descriptor limit", String.valueOf(e.getMessage()));
+      findings.problems().add("descriptor limit", String.valueOf(e.getMessage()));
       return DescriptorPlan.of(Integer.MAX_VALUE, eventLoops); // to check the other values too
     }
   }
@@ -173,11 +176,13 @@ final class RelayHostCheck {
   private int maxLinks(DescriptorPlan plan, int eventLoops) {
     int withinHeap = HeapNeeds.maxLinks(host.heapBytes());
     int withinMemory = HeapNeeds.defaultMaxLinks(host.heapBytes(), host.limits().memoryBytes());
-    int maxLinks = values.get(RelayOptions.MAX_LINKS, Math.min(plan.maxLinks(), withinMemory));
+    int maxLinks =
+        findings.orDerived(
+            RelayOptions.MAX_LINKS, fixed.maxLinks(), Math.min(plan.maxLinks(), withinMemory));
     if (maxLinks > plan.maxLinks()) {
-      values.refuse(RelayOptions.MAX_LINKS, tooManyLinks(maxLinks, plan, eventLoops));
+      findings.refuse(RelayOptions.MAX_LINKS, tooManyLinks(maxLinks, plan, eventLoops));
     } else if (maxLinks > withinHeap) {
-      values.warn(
+      findings.warn(
           "max-links %d: the heap of %dMiB has room for about %d links, and a relay that runs out of heap ends. Start the JVM with -Xmx%dm"
               .formatted(
                   maxLinks,

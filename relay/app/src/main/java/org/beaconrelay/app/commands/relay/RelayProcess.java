@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.beaconrelay.app.admin.RelayAdmin;
 import org.beaconrelay.app.admin.facts.LogFacts;
 import org.beaconrelay.app.admin.facts.RelayFacts;
@@ -17,7 +18,10 @@ import org.beaconrelay.app.admin.http.AdminPort;
 import org.beaconrelay.app.commands.doctor.KernelLimits;
 import org.beaconrelay.app.log.ConnectionLog;
 import org.beaconrelay.app.options.CertificateFiles;
+import org.beaconrelay.app.options.ConfigFile;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.LogDestinations;
+import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.reload.ConfigReload;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
@@ -56,7 +60,7 @@ public final class RelayProcess {
   /// How long a stopping process waits for the connection log on a slow disk.
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
 
-  private final CheckedRelay config;
+  private final CheckedRelay checked;
   private final RelaySettings settings;
   private final EventLoops loops;
   private final Terminal terminal;
@@ -68,37 +72,37 @@ public final class RelayProcess {
   private @Nullable AdminPort adminPort;
   private volatile @Nullable TakeOverListener takeOverListener;
 
-  RelayProcess(CheckedRelay config, EventLoops loops, Terminal terminal) {
-    this.config = config;
+  RelayProcess(CheckedRelay checked, EventLoops loops, Terminal terminal) {
+    this.checked = checked;
     this.loops = loops;
-    this.settings = config.settings();
+    this.settings = checked.settings();
     this.terminal = terminal;
     this.notifier = new Notifier(terminal);
     this.reloader = new Reloader(notifier, terminal);
     this.log =
         ConnectionLog.of(
-            config.log(),
-            Math.min(settings.limits().maxLinks(), HeapNeeds.maxLinks(config.host().heapBytes())),
+            checked.log(),
+            Math.min(settings.limits().maxLinks(), HeapNeeds.maxLinks(checked.host().heapBytes())),
             (what, why) ->
                 terminal.warn("connection log: %s: %s".formatted(what, IoProblems.text(why))));
   }
 
   /// Starts the relay, and runs until SIGTERM or SIGINT end the process.
   ///
-  /// @param configLine every value in effect
+  /// @param file null if there is none that a reload can read
   /// @return an [ExitCode] if it could not start
-  int run(String configLine) {
+  int run(Findings findings, @Nullable ConfigFile file) {
     loops.whenFailed(Failures::reportFatal);
     terminal.announce(startLine());
-    terminal.announce(configLine);
+    terminal.announce(findings.line());
     TakeOver takeOver;
     Relay relay;
     try {
       checkDataPath();
-      if (config.hashes() != null) {
-        Removals.awaitWholeList(config.hashes(), terminal);
+      if (checked.hashes() != null) {
+        Removals.awaitWholeList(checked.hashes(), terminal);
       }
-      takeOver = TakeOver.begin("relay", config.admin(), terminal);
+      takeOver = TakeOver.begin("relay", checked.admin(), terminal);
       relay = start(takeOver);
     } catch (IOException | RelayStartException e) {
       if (takeOverListener != null) {
@@ -110,30 +114,35 @@ public final class RelayProcess {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
     }
-    ConfigReload reload =
-        new ConfigReload(
-            RelayCommand.NAME,
-            config.values(),
-            List.of(RelayRules.reloadable(relay, terminal)),
-            () -> {},
-            terminal);
-    reload.addTo(reloader);
+    Supplier<OptionValues> values = findings::values;
+    if (file != null) {
+      ConfigReload<RelayConfig> reload =
+          new ConfigReload<>(
+              RelayCommand.NAME,
+              file,
+              checked.config(),
+              new RulesReload(relay, terminal),
+              () -> {},
+              terminal);
+      reloader.watchOptions(reload);
+      values = reload::values;
+    }
     reloader.takeCharge();
     if (log != null) {
       Predecessor earlier = takeOver.earlier();
       log.startAfter(earlier == null ? CompletableFuture.completedStage(null) : earlier.end());
     }
-    becomeReady(relay, reload);
+    becomeReady(relay, values, file != null);
     if (takeOverListener != null) {
       takeOverListener.start(adminPort);
     }
     // After `ready`, to not delay it.
     FullCollections.start(() -> HeapNeeds.usualBytesFor(relay.openLinks() + unwrittenRecords()));
-    HostWarnings.of(config, KernelLimits.read()).forEach(terminal::warn);
-    RelayIdentity identity = config.tls().identity();
+    HostWarnings.of(checked, KernelLimits.read()).forEach(terminal::warn);
+    RelayIdentity identity = checked.tls().identity();
     ExpiryWarnings.warnUntilExit(
         () -> identity == null ? null : identity.certificate().certificate(),
-        config.tls().expiryAdvice(),
+        checked.tls().expiryAdvice(),
         terminal);
     return ExitCode.OK;
   }
@@ -149,7 +158,7 @@ public final class RelayProcess {
         .add("commit", build.commit())
         .add("jdk", Runtime.version())
         .add("transport", settings.engine().transport().label())
-        .add("transport-reason", config.transportReason())
+        .add("transport-reason", checked.transportReason())
         .add("data-path", Enums.word(settings.engine().dataPath()))
         .add("event-loops", settings.engine().eventLoops())
         .add("max-links", settings.limits().maxLinks());
@@ -175,10 +184,10 @@ public final class RelayProcess {
 
   /// The message of its exception is shown to the user.
   private Relay start(TakeOver takeOver) throws IOException, RelayStartException {
-    ServerSocket clusterPort = config.cluster() == null ? null : listen(config.cluster());
-    config.tls().sha256(); // waits for the certificate, so that no event loop has to
+    ServerSocket clusterPort = checked.cluster() == null ? null : listen(checked.cluster());
+    checked.tls().sha256(); // waits for the certificate, so that no event loop has to
     try {
-      config.tls().keep();
+      checked.tls().keep();
     } catch (IOException e) {
       throw new IOException(
           "cannot keep the certificate in the directory of --identity: " + IoProblems.text(e), e);
@@ -187,7 +196,7 @@ public final class RelayProcess {
     try {
       takeOverListener = TakeOverListener.of("relay", new Replaceable(relay), reloader, terminal);
       // With replicas, the others serve during a restart.
-      takeOver.prepare(config.cluster() == null ? takeOverListener : null);
+      takeOver.prepare(checked.cluster() == null ? takeOverListener : null);
       relay.bind(takeOver.sockets());
       if (log != null) {
         log.beginTotals(relay::takeDeliveredBytes);
@@ -199,15 +208,15 @@ public final class RelayProcess {
       throw e;
     }
     adminPort = takeOver.complete();
-    if (config.cluster() != null && clusterPort != null) {
+    if (checked.cluster() != null && clusterPort != null) {
       cluster =
           Cluster.start(
               clusterPort,
-              config.cluster().settings(),
+              checked.cluster().settings(),
               relay.replicas(),
               new ClusterMessages(terminal),
               Failures::retrying);
-      ClusterIdentity identity = config.cluster().identity();
+      ClusterIdentity identity = checked.cluster().identity();
       Thread.startVirtualThread(
           () ->
               ExpiryWarnings.warnUntilExit(
@@ -275,15 +284,16 @@ public final class RelayProcess {
   }
 
   /// Synchronized with [#stop], so that `ready` comes before `drain` even if a signal arrives now.
-  private synchronized void becomeReady(Relay relay, ConfigReload reload) {
-    String sha256 = config.tls().sha256();
+  private synchronized void becomeReady(
+      Relay relay, Supplier<OptionValues> values, boolean reloads) {
+    String sha256 = checked.tls().sha256();
     RefusalSummary refusals = new RefusalSummary(relay::count, terminal::warn, System::nanoTime);
     refusals.start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(relay, refusals), "beacon-stop"));
     KeyValueLine ready =
         new KeyValueLine("ready")
             .add("listen", RelayOptions.LISTEN.type().format(relay.addresses()))
-            .add("tls", config.tls().label());
+            .add("tls", checked.tls().label());
     if (sha256 != null) {
       ready.add("sha256", sha256);
     }
@@ -296,44 +306,44 @@ public final class RelayProcess {
     terminal.announce(ready);
     notifier.ready(ready, relay::responds);
     if (adminPort != null) {
-      admin = new RelayAdmin(relay, facts(relay, reload));
+      admin = new RelayAdmin(relay, facts(relay, values));
       admin.start(adminPort, () -> TakeOverListener.stateOf(takeOverListener, reloader));
     }
     reloader.start(files());
-    Removals.start(config, relay, cluster, terminal);
+    Removals.start(checked, relay, cluster, reloads, terminal);
   }
 
   private List<FileWatch> files() {
     List<FileWatch> watches = new ArrayList<>();
-    if (config.tls() instanceof RelayTls.FromFiles(RelayIdentity own, CertificateFiles files)) {
+    if (checked.tls() instanceof RelayTls.FromFiles(RelayIdentity own, CertificateFiles files)) {
       watches.add(own.watch(files, terminal));
     }
-    HashList hashes = config.hashes();
+    HashList hashes = checked.hashes();
     if (hashes != null) {
       watches.add(hashes.watch(terminal));
     }
-    if (config.cluster() != null) {
-      watches.add(config.cluster().identity().watch(terminal));
+    if (checked.cluster() != null) {
+      watches.add(checked.cluster().identity().watch(terminal));
     }
     return watches;
   }
 
-  private RelayFacts facts(Relay relay, ConfigReload reload) {
-    RelayIdentity identity = config.tls().identity();
+  private RelayFacts facts(Relay relay, Supplier<OptionValues> values) {
+    RelayIdentity identity = checked.tls().identity();
     return new RelayFacts(
         BuildInfo.read(),
         relay::settings,
         cluster,
-        config.host().limits().openFiles(),
-        config.tls().label(),
-        config.tls()::sha256,
+        checked.host().limits().openFiles(),
+        checked.tls().label(),
+        checked.tls()::sha256,
         identity == null ? () -> null : () -> identity.certificate().certificate(),
         new LogFacts(
-            config.log(),
-            LogDestinations.label(config.log().destination()),
-            Durations.format(config.log().retention().atMost()),
+            checked.log(),
+            LogDestinations.label(checked.log().destination()),
+            Durations.format(checked.log().retention().atMost()),
             log),
-        new DisclosedConfig(config, reload::inUse));
+        new DisclosedConfig(checked, values));
   }
 
   /// Ends the process itself, because a JVM exits with 143 after SIGTERM, which supervisors count

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.beaconrelay.app.options.CertificateFiles;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.base.files.GitIgnore;
@@ -53,7 +53,7 @@ sealed interface RelayTls {
     return identity == null ? null : identity.sha256();
   }
 
-  /// What to do before the certificate expires; `%s` stands for the time.
+  /// The warning before the certificate expires; `%s` stands for the time.
   default String expiryAdvice() {
     return this instanceof FromFiles
         ? "the certificate of --tls-cert expires at %s. Replace it"
@@ -61,41 +61,32 @@ sealed interface RelayTls {
             + " restart the relay, and give the endpoints the new --relay-pin";
   }
 
-  /// Reads the options of outer TLS.
+  /// Reads the certificate, or begins to create one.
   ///
-  /// @return usable only if `values` has no problems afterwards
-  static RelayTls read(OptionValues values) {
-    if (values.isGiven(RelayOptions.TLS_CERT) || values.isGiven(RelayOptions.TLS_KEY)) {
-      values.refuse(
-          RelayOptions.TLS, "cannot be combined with --tls-cert and --tls-key: remove one of them");
-      values.refuse(
-          RelayOptions.IDENTITY,
-          "keeps a self-signed certificate: remove it, or --tls-cert and --tls-key");
-      values.requireTogether(RelayOptions.TLS_CERT, RelayOptions.TLS_KEY);
-      return fromFiles(values);
-    }
-    if (values.get(RelayOptions.TLS).equals("off")) {
-      values.refuse(RelayOptions.IDENTITY, "has no effect with --tls off: remove one of them");
-      return new Off();
-    }
-    return ofOwnMaking(values);
+  /// @return usable only if `findings` has no problems afterwards
+  static RelayTls load(TlsConfig config, Findings findings) {
+    return switch (config.kind()) {
+      case OFF -> new Off();
+      case SELF_SIGNED -> ofOwnMaking(config.directory(), findings);
+      case FILES -> fromFiles(config, findings);
+    };
   }
 
-  private static RelayTls ofOwnMaking(OptionValues values) {
-    Path directory = values.find(RelayOptions.IDENTITY);
+  private static RelayTls ofOwnMaking(@Nullable Path directory, Findings findings) {
     if (directory == null || !file(directory).exists()) {
       return new OwnMaking(RelayIdentity.ofOwnMaking(), directory);
     }
     KeyedCertificateFile file = file(directory);
     RelayIdentity kept =
-        values.read(
+        findings.read(
             RelayOptions.IDENTITY,
+            directory,
             _ -> new RelayIdentity(CertificateFiles.adviceOn(file.path(), _ -> file.read())));
     if (kept == null) {
       return new Off();
     }
     RelayTls tls = new OwnMaking(kept, directory);
-    warnOfExpiry(tls, kept, values);
+    warnOfExpiry(tls, kept, findings);
     return tls;
   }
 
@@ -123,35 +114,36 @@ sealed interface RelayTls {
     return new KeyedCertificateFile(directory.resolve(FILE_NAME));
   }
 
-  private static RelayTls fromFiles(OptionValues values) {
+  private static RelayTls fromFiles(TlsConfig config, Findings findings) {
     CertificateFiles.Content read =
-        CertificateFiles.read(values, RelayOptions.TLS_CERT, RelayOptions.TLS_KEY);
+        CertificateFiles.read(
+            findings, RelayOptions.TLS_CERT, config.chain(), RelayOptions.TLS_KEY, config.key());
     if (read == null) {
       return new Off();
     }
     Instant now = Instant.now();
     String fault = Validity.fault(read.certificate().certificate(), now);
     if (fault != null) {
-      values.warn(
+      findings.warn(
           "the certificate %s %s; only endpoints that pin it accept it"
               .formatted(read.files().chain(), fault));
     }
     RelayIdentity identity =
-        values.read(RelayOptions.TLS_CERT, _ -> new RelayIdentity(read.certificate()));
+        findings.read(RelayOptions.TLS_CERT, read.certificate(), RelayIdentity::new);
     if (identity == null) {
       return new Off();
     }
     RelayTls tls = new FromFiles(identity, read.files());
     if (fault == null) {
-      warnOfExpiry(tls, identity, values);
+      warnOfExpiry(tls, identity, findings);
     }
-    values.show(RelayOptions.TLS, tls.label());
+    findings.show(RelayOptions.TLS, tls.label());
     return tls;
   }
 
-  private static void warnOfExpiry(RelayTls tls, RelayIdentity identity, OptionValues values) {
+  private static void warnOfExpiry(RelayTls tls, RelayIdentity identity, Findings findings) {
     if (ExpiryWarnings.isDue(identity.certificate().certificate(), Instant.now())) {
-      values.warn(tls.expiryAdvice().formatted(identity.expires()));
+      findings.warn(tls.expiryAdvice().formatted(identity.expires()));
     }
   }
 }

@@ -33,13 +33,19 @@ final class Removals {
   }
 
   /// Runs until the process ends.
+  ///
+  /// @param reloads whether the relay has a file of `--config` that it can read again
   static void start(
-      CheckedRelay config, Relay relay, @Nullable Cluster cluster, Terminal terminal) {
-    HashList hashes = config.hashes();
-    if (hashes == null && cluster == null && config.values().configFile() == null) {
+      CheckedRelay checked,
+      Relay relay,
+      @Nullable Cluster cluster,
+      boolean reloads,
+      Terminal terminal) {
+    HashList hashes = checked.hashes();
+    if (hashes == null && cluster == null && !reloads) {
       return;
     }
-    Duration delay = config.settings().timeouts().removal();
+    Duration delay = checked.settings().timeouts().removal();
     if (hashes != null) {
       hashes.onNewTeams(relay::useTeams);
       hashes.onRemovalLogged(

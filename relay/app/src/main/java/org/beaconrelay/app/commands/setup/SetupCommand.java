@@ -13,10 +13,10 @@ import org.beaconrelay.app.identity.NewFiles.NewFile;
 import org.beaconrelay.app.identity.StoreFlags;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BridgeServices;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.options.TeamFields;
-import org.beaconrelay.app.store.ClientCertificates;
+import org.beaconrelay.app.store.ClientCertificateConfig;
 import org.beaconrelay.app.store.StoreClients;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
@@ -30,6 +30,7 @@ import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.base.pki.CertificateFile;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.base.pki.PkiException;
+import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.identity.list.StoreSetup;
 import org.beaconrelay.identity.store.KvEngine;
 import picocli.CommandLine.Command;
@@ -127,27 +128,27 @@ public final class SetupCommand implements Subcommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    OptionValues values = StoreFlags.read(arguments, terminal);
-    KvEngine store = StoreClients.ofCommand(values);
-    if (!team.isEmpty() && !values.isGiven(StoreOptions.ADDRESS)) {
-      values
-          .problems()
+    OptionReader in = StoreFlags.read(arguments, terminal);
+    KvEngine store = StoreClients.ofCommand(in);
+    if (!team.isEmpty() && !in.isGiven(StoreOptions.ADDRESS)) {
+      in.problems()
           .add(
               "--team needs --identity-store",
               "without it, there is no CA yet. Write the fields behind its info_hash in the file"
                   + " hashes");
     }
-    List<String> options = bridgeOptions(values, store != null);
+    List<String> options = bridgeOptions(in, store != null);
     String storeCa =
         store == null
             ? null
-            : values.read(
+            : in.read(
                 StoreOptions.CA,
+                in.find(StoreOptions.CA),
                 file ->
-                    CertificateFile.readAuthorities(file, values::warn).stream()
+                    CertificateFile.readAuthorities(file, in::warn).stream()
                         .map(KeyedCertificate::pemOf)
                         .collect(Collectors.joining()));
-    if (StoreFlags.complain(values, terminal)) {
+    if (StoreFlags.complain(in, terminal)) {
       return ExitCode.USAGE;
     }
     try {
@@ -158,7 +159,7 @@ public final class SetupCommand implements Subcommand {
       GitIgnore.add(out, "*.key");
       NewFiles.write(out, files);
       report(setup, store != null, terminal);
-      if (ClientCertificates.isGiven(values)) {
+      if (ClientCertificateConfig.isGiven(in.values())) {
         terminal.inform(
             "your client certificate was not copied. If the store requires one, give each bridge"
                 + " its own, and remove the # from the two lines for it in bridge.conf");
@@ -172,13 +173,14 @@ public final class SetupCommand implements Subcommand {
     return ExitCode.FAILURE;
   }
 
-  private List<String> bridgeOptions(OptionValues values, boolean hasStore) {
-    BridgeServices.healthChecks(values, BridgeServices.read(values));
+  private List<String> bridgeOptions(OptionReader in, boolean hasStore) {
+    List<NamedService> plain = BridgeServices.parsePlain(in);
+    BridgeServices.match(in.get(BridgeOptions.HEALTH_CHECKS), plain, in);
     if (!fitsLines(services.stream())) {
-      values.refuse(BridgeOptions.SERVICES, FITS_NO_LINE);
+      in.refuse(BridgeOptions.SERVICES, FITS_NO_LINE);
     }
     if (!fitsLines(healthChecks.stream().map(String::strip))) {
-      values.refuse(BridgeOptions.HEALTH_CHECKS, FITS_NO_LINE);
+      in.refuse(BridgeOptions.HEALTH_CHECKS, FITS_NO_LINE);
     }
     List<String> lines = new ArrayList<>();
     if (hasStore) {
@@ -188,21 +190,20 @@ public final class SetupCommand implements Subcommand {
               StoreOptions.MOUNT,
               StoreOptions.PATH,
               StoreOptions.SERVER_NAME)
-          .filter(option -> values.find(option) != null)
-          .forEach(option -> lines.add(option.key() + "=" + values.find(option)));
-      if (values.isGiven(StoreOptions.MAX_AGE)) {
+          .filter(option -> in.find(option) != null)
+          .forEach(option -> lines.add(option.key() + "=" + in.find(option)));
+      if (in.isGiven(StoreOptions.MAX_AGE)) {
         lines.add(
-            "store-max-age="
-                + StoreOptions.MAX_AGE.type().format(values.get(StoreOptions.MAX_AGE)));
+            "store-max-age=" + StoreOptions.MAX_AGE.type().format(in.get(StoreOptions.MAX_AGE)));
       }
-      if (values.find(StoreOptions.CA) != null) {
+      if (in.find(StoreOptions.CA) != null) {
         lines.add("store-ca=/etc/beacon/" + SetupFiles.STORE_CA);
       }
       lines.add("store-token-file=/etc/beacon/store-token");
     } else {
       lines.add("identity=/var/lib/beacon-bridge");
     }
-    if (ClientCertificates.isGiven(values)) { // the operator's key stays on this host
+    if (ClientCertificateConfig.isGiven(in.values())) { // the operator's key stays on this host
       lines.add("#store-client-cert=/etc/beacon/store-client.pem");
       lines.add("#store-client-key=/etc/beacon/store-client.key");
     }

@@ -11,13 +11,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.beaconrelay.app.endpoint.CheckedEndpoint;
+import org.beaconrelay.app.endpoint.ChosenRelays;
+import org.beaconrelay.app.endpoint.Endpoints;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.protocol.Role;
@@ -40,13 +40,13 @@ final class RelayPublisherTest {
     return BridgeFolder.openOrCreate(directory, clock);
   }
 
-  private static CheckedEndpoint config(String relays, String... pins) {
+  private static ChosenRelays config(String relays, String... pins) {
     List<String> flags = new ArrayList<>(List.of("--relay", relays, "--identity", "x"));
     if (pins.length > 0) {
       flags.addAll(List.of("--relay-pin", String.join(",", pins)));
     }
-    OptionValues values = Flags.values(BridgeOptions.ALL, flags.toArray(String[]::new));
-    return Objects.requireNonNull(CheckedEndpoint.read(values, Role.BRIDGE));
+    OptionReader values = Flags.values(BridgeOptions.ALL, flags.toArray(String[]::new));
+    return Endpoints.check(values, Role.BRIDGE).relays();
   }
 
   private RelayPublisher start(String relays, String... pins) throws Exception {

@@ -6,7 +6,8 @@ import java.util.List;
 import org.beaconrelay.app.commands.doctor.Host;
 import org.beaconrelay.app.commands.doctor.KernelLimits;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.server.HostLimits;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,10 @@ final class HostWarningsTest {
 
   private List<String> warnings(HostLimits limits, @Nullable Integer somaxconn, String... flags) {
     Host host = new Host(limits, 192L << 20, 2, false, () -> null);
-    OptionValues values = Flags.values(RelayOptions.ALL, flags);
+    OptionReader values = Flags.values(RelayOptions.ALL, flags);
     Long acceptQueue = somaxconn == null ? null : Long.valueOf(somaxconn);
     return HostWarnings.of(
-        RelayHostCheck.read(values, host),
+        RelayHostCheck.check(RelayConfig.parse(values), host, Purpose.START, values),
         new KernelLimits(acceptQueue, null, null, epollWatches, trackedConnections, null, 4096));
   }
 

@@ -15,9 +15,11 @@ import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.Problems;
+import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.protocol.InfoHash;
@@ -49,15 +51,27 @@ final class RelayConfigTest {
   private Host host = new Host(LIMITS, HEAP_BYTES, 4, true, () -> null);
   private Problems problems = new Problems();
 
-  /// Reads `--option value` pairs, behind `--tls off`.
+  /// Reads `--option value` pairs, behind `--tls off`. Of the last check.
+  private Findings findings;
+
   private CheckedRelay read(String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
     if (!all.contains("--tls")) {
       all.addAll(0, List.of("--tls", "off"));
     }
-    OptionValues values = Flags.values(RelayOptions.ALL, all.toArray(String[]::new));
+    OptionReader values = Flags.values(RelayOptions.ALL, all.toArray(String[]::new));
     problems = values.problems();
-    return RelayHostCheck.read(values, host);
+    return check(values);
+  }
+
+  private CheckedRelay check(OptionReader in) {
+    findings = in;
+    return RelayHostCheck.check(RelayConfig.parse(in), host, Purpose.READ, in);
+  }
+
+  private Findings findingsOf(String... flags) {
+    parse(flags);
+    return findings;
   }
 
   private CheckedRelay parse(String... flags) {
@@ -75,9 +89,9 @@ final class RelayConfigTest {
   void hasItsAdminPortAtLoopback() {
     assertThat(parse().admin())
         .contains(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 9443));
-    assertThat(parse("--admin", "[::1]:0").values().warnings()).isEmpty();
+    assertThat(findingsOf("--admin", "[::1]:0").warnings()).isEmpty();
     assertThat(parse("--admin", "off").admin()).isEmpty();
-    assertThat(parse("--admin", "off").values().line()).contains(" admin=off(flag) ");
+    assertThat(findingsOf("--admin", "off").line()).contains(" admin=off(flag) ");
   }
 
   @Test
@@ -139,7 +153,7 @@ final class RelayConfigTest {
                 Privacy.FULL,
                 Privacy.FULL,
                 new Retention(Duration.ofDays(7))));
-    assertThat(parse().values().warnings()).isEmpty();
+    assertThat(findingsOf().warnings()).isEmpty();
   }
 
   @Test
@@ -210,7 +224,7 @@ final class RelayConfigTest {
 
   @Test
   void describesWhatIsInEffectAndWhereItIsFrom() {
-    assertThat(parse("--listen", "127.0.0.1:0", "--max-wait", "90s").values().line())
+    assertThat(findingsOf("--listen", "127.0.0.1:0", "--max-wait", "90s").line())
         .isEqualTo(
             "config listen=127.0.0.1:0(flag) tls=off(flag) tls-cert=none tls-key=none identity=none"
                 + " require-proof=on transport=io_uring(derived) data-path=splice"
@@ -323,9 +337,9 @@ final class RelayConfigTest {
 
   @Test
   void hasOuterTlsByDefault() {
-    CheckedRelay config = RelayHostCheck.read(Flags.values(RelayOptions.ALL), host);
+    CheckedRelay config = check(Flags.values(RelayOptions.ALL));
     assertThat(config.settings().listen().outerTls()).isNotNull().isSameAs(config.tls().identity());
-    assertThat(config.values().line())
+    assertThat(findings.line())
         .contains(" tls=self-signed tls-cert=none tls-key=none identity=none ");
   }
 
@@ -426,7 +440,7 @@ final class RelayConfigTest {
 
   @Test
   void warnsIfEveryAddressIsATrustedProxy() {
-    assertThat(parse("--proxy-protocol-from", "10.0.0.0/8,::/0").values().warnings())
+    assertThat(findingsOf("--proxy-protocol-from", "10.0.0.0/8,::/0").warnings())
         .containsExactly(
             "proxy-protocol-from contains all addresses: every client can claim any source address."
                 + " Name only your proxies");
@@ -440,12 +454,12 @@ final class RelayConfigTest {
     assertThat(config.settings().access().allowedHashes())
         .isSameAs(config.hashes())
         .satisfies(hashes -> assertThat(hashes.contains(listed)).isTrue());
-    assertThat(config.values().warnings()).isEmpty();
-    assertThat(config.values().line()).contains(" allow-hash-file=" + list + "(flag) ");
+    assertThat(findings.warnings()).isEmpty();
+    assertThat(findings.line()).contains(" allow-hash-file=" + list + "(flag) ");
     assertThat(parse("--allow-hash-file", "off").hashes()).isNull();
 
     Files.writeString(list, "# nobody yet");
-    assertThat(parse("--allow-hash-file", list.toString()).values().warnings())
+    assertThat(findingsOf("--allow-hash-file", list.toString()).warnings())
         .containsExactly("allow-hash-file " + list + " is empty: every announce is rejected");
   }
 
@@ -502,16 +516,16 @@ final class RelayConfigTest {
     host =
         new Host(
             new HostLimits(20_000, 1 << 18, 0, false, 8L << 30), HEAP_BYTES, 4, false, () -> null);
-    assertThat(parse().values().warnings())
+    assertThat(findingsOf().warnings())
         .containsExactly(
             "the kernel allows no pipes of 1MiB, so they get 64KiB. Set the sysctl"
                 + " fs.pipe-max-size=1048576, or use --pipe-size 256KiB");
-    assertThat(parse("--pipe-size", "256KiB").values().warnings()).isEmpty();
+    assertThat(findingsOf("--pipe-size", "256KiB").warnings()).isEmpty();
 
     host =
         new Host(
             new HostLimits(20_000, 1 << 18, 0, true, 8L << 30), HEAP_BYTES, 4, false, () -> null);
-    assertThat(parse().values().warnings()).isEmpty();
+    assertThat(findingsOf().warnings()).isEmpty();
   }
 
   @Test
@@ -520,7 +534,7 @@ final class RelayConfigTest {
     int mostLinks = HeapNeeds.maxLinks(16L << 20);
     assertThat(mostLinks).isBetween(4_000, 10_000);
     assertThat(parse().settings().limits().maxLinks()).isEqualTo(mostLinks);
-    assertThat(parse().values().warnings()).isEmpty();
+    assertThat(findingsOf().warnings()).isEmpty();
   }
 
   @Test
@@ -528,11 +542,11 @@ final class RelayConfigTest {
     host = new Host(LIMITS, 16L << 20, 4, true, () -> null);
     CheckedRelay config = parse("--max-links", "10000");
     assertThat(config.settings().limits().maxLinks()).isEqualTo(10_000);
-    assertThat(config.values().warnings())
+    assertThat(findings.warnings())
         .containsExactly(
             "max-links 10000: the heap of 16MiB has room for about 8192 links, and a relay that"
                 + " runs out of heap ends. Start the JVM with -Xmx18m");
-    assertThat(parse("--max-links", "8192").values().warnings()).isEmpty();
+    assertThat(findingsOf("--max-links", "8192").warnings()).isEmpty();
   }
 
   @Test

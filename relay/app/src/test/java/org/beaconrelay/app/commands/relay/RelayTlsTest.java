@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.fixtures.TestPki;
 import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.base.pki.SelfSigned;
@@ -53,8 +53,8 @@ final class RelayTlsTest {
   }
 
   private RelayTls parse(String... flags) {
-    OptionValues values = Flags.values(RelayOptions.ALL, flags);
-    RelayTls tls = RelayTls.read(values);
+    OptionReader values = Flags.values(RelayOptions.ALL, flags);
+    RelayTls tls = RelayTls.load(TlsConfig.parse(values), values);
     problems = values.problems().lines();
     warnings = values.warnings();
     return tls;

@@ -6,51 +6,47 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.CertificateFiles;
+import org.beaconrelay.app.options.Findings;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.app.values.HealthUrl;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.Credential;
+import org.jspecify.annotations.Nullable;
 
-/// The reader of the client certificate for the store and for health checks: from options, or else
-/// from the variables of `bao` and `vault`.
-public final class ClientCertificates {
+/// The client certificate for the store and for health checks: from options, or else from the
+/// variables of `bao` and `vault`.
+public record ClientCertificateConfig(@Nullable Path chain, @Nullable Path key) {
   static final List<Option<Path>> OPTIONS =
       List.of(StoreOptions.CLIENT_CERT, StoreOptions.CLIENT_KEY);
 
-  private ClientCertificates() {}
-
-  public static ClientCertificate read(OptionValues values) {
-    if (!hasTlsServer(values.again())) {
-      OPTIONS.forEach(
-          option ->
-              values.refuse(
-                  option,
-                  "has no effect without an https:// address in --identity-store or"
-                      + " --health-check"));
-      return ClientCertificate.NONE;
+  /// @param hasTlsServer whether the store or a health check has TLS
+  public static ClientCertificateConfig parse(OptionReader in, boolean hasTlsServer) {
+    if (!hasTlsServer) {
+      for (Option<Path> option : OPTIONS) {
+        in.refuse(
+            option,
+            "has no effect without an https:// address in --identity-store or --health-check");
+      }
+      return new ClientCertificateConfig(null, null);
     }
-    if (OPTIONS.stream().noneMatch(values::isGiven)) {
-      return ofShell(values);
-    }
-    values.requireTogether(StoreOptions.CLIENT_CERT, StoreOptions.CLIENT_KEY);
-    CertificateFiles.Content given =
-        CertificateFiles.read(values, StoreOptions.CLIENT_CERT, StoreOptions.CLIENT_KEY);
-    return given == null ? ClientCertificate.NONE : renewed(given.certificate(), given.files());
+    in.requireTogether(StoreOptions.CLIENT_CERT, StoreOptions.CLIENT_KEY);
+    return new ClientCertificateConfig(
+        in.find(StoreOptions.CLIENT_CERT), in.find(StoreOptions.CLIENT_KEY));
   }
 
-  /// Like [#read], for a reload. It keeps a certificate that is still needed, because that can be
-  /// from a pipe.
-  public static ClientCertificate readAgain(OptionValues values, ClientCertificate inUse) {
-    return !inUse.equals(ClientCertificate.NONE) && hasTlsServer(values.again())
-        ? inUse
-        : read(values);
+  public ClientCertificate load(boolean hasTlsServer, Findings findings) {
+    if (hasTlsServer && OPTIONS.stream().noneMatch(findings::isGiven)) {
+      return ofShell(findings);
+    }
+    CertificateFiles.Content given =
+        CertificateFiles.read(
+            findings, StoreOptions.CLIENT_CERT, chain, StoreOptions.CLIENT_KEY, key);
+    return given == null ? ClientCertificate.NONE : renewed(given.certificate(), given.files());
   }
 
   /// Whether an option or a variable names one.
@@ -59,17 +55,10 @@ public final class ClientCertificates {
         || StoreShell.variable("CLIENT_CERT", values.environment()) != null;
   }
 
-  private static boolean hasTlsServer(OptionValues values) {
-    return Stream.concat(
-            Stream.ofNullable(values.find(StoreOptions.ADDRESS)),
-            values.get(BridgeOptions.HEALTH_CHECKS).stream().map(HealthUrl::url))
-        .anyMatch(url -> "https".equalsIgnoreCase(url.getScheme()));
-  }
-
   /// The variables can be there for other programs, so a wrong one stops nothing. No message shows
   /// their values, which could be the key itself.
-  private static ClientCertificate ofShell(OptionValues values) {
-    Map<String, String> shell = values.environment();
+  private static ClientCertificate ofShell(Findings findings) {
+    Map<String, String> shell = findings.values().environment();
     String chain = StoreShell.variable("CLIENT_CERT", shell);
     String key = StoreShell.variable("CLIENT_KEY", shell);
     if (chain == null) {
@@ -82,7 +71,7 @@ public final class ClientCertificates {
               Path.of(shell.getOrDefault(chain, "")),
               Path.of(key == null ? "" : shell.getOrDefault(key, "")));
       if (key != null && Files.exists(files.chain()) && Files.exists(files.key())) {
-        CertificateFiles.warnIfReadableByOthers(values::warn, "private key", files.key());
+        CertificateFiles.warnIfReadableByOthers(findings::warn, "private key", files.key());
         return renewed(files.read(), files);
       }
     } catch (BadValueException e) {
@@ -90,7 +79,7 @@ public final class ClientCertificates {
     } catch (InvalidPathException _) {
       // No file has such a name.
     }
-    values.warn("the client certificate of %s is not used: %s".formatted(chain, problem));
+    findings.warn("the client certificate of %s is not used: %s".formatted(chain, problem));
     return ClientCertificate.NONE;
   }
 

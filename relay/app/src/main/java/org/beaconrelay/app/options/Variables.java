@@ -4,17 +4,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.beaconrelay.base.text.TypedText;
 
-/// The three sources of option values. A flag overrides the environment, and the environment
-/// overrides the file of `--config`.
-///
-/// @param given the settings from flags and variables
-/// @param lines the settings from the file, also those that are overridden
-record OptionSources(Map<Option<?>, Setting> given, Map<Option<?>, Setting> lines) {
+/// The options in the environment.
+final class Variables {
   /// The variables that Kubernetes adds to every container if a Service is named `beacon` or
   /// `beacon-…`.
   private static final Pattern KUBERNETES =
@@ -27,17 +22,11 @@ record OptionSources(Map<Option<?>, Setting> given, Map<Option<?>, Setting> line
   private static final Pattern KUBERNETES_URL =
       Pattern.compile("BEACON_(.+_)?PORT=(tcp|udp|sctp)://.*");
 
-  /// @param flags values from the command line
-  /// @param warnings gets what the operator should know
-  static OptionSources read(
-      OptionSet options,
-      Map<Option<?>, String> flags,
-      Map<String, String> environment,
-      Problems problems,
-      Consumer<String> warnings) {
+  private Variables() {}
+
+  static Map<Option<?>, Setting> read(
+      OptionSet options, Map<String, String> environment, Problems problems) {
     Map<Option<?>, Setting> settings = new HashMap<>();
-    flags.forEach(
-        (option, text) -> settings.put(option, new Setting(text, "flag", "flag " + option.flag())));
     new TreeMap<>(environment)
         .forEach(
             (name, value) -> {
@@ -45,22 +34,12 @@ record OptionSources(Map<Option<?>, Setting> given, Map<Option<?>, Setting> line
               if (name.startsWith(Option.VARIABLE_PREFIX) && !TypedText.clean(value).isEmpty()) {
                 Option<?> option = options.find(Option::variable, name);
                 if (option != null) {
-                  settings.putIfAbsent(option, new Setting(value, "env", name));
+                  settings.put(option, new Setting(value, "env", name));
                 } else if (!isOfKubernetes(name, value)) {
                   refuseUnknown(name, problems);
                 }
               }
             });
-    Setting config = settings.get(OptionSet.CONFIG);
-    return new OptionSources(
-        settings,
-        config == null ? Map.of() : PropertiesFile.read(options, config, problems, warnings));
-  }
-
-  /// The setting that counts for each option, in a new map.
-  Map<Option<?>, Setting> inEffect() {
-    Map<Option<?>, Setting> settings = new HashMap<>(lines);
-    settings.putAll(given);
     return settings;
   }
 
