@@ -119,13 +119,16 @@ final class SharesTest {
   }
 
   /// They seldom wait for their team, so they do not count as busy, and the rounds are too large.
-  @Test
-  void pairsJustBelowTheirOwnRateGetEqualShares() {
+  /// If each is a team of its own, a pair that finds no room has to hold the relay's round too.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pairsJustBelowTheirOwnRateGetEqualShares(boolean isEachATeam) {
     for (int seed = 0; seed < 200; seed++) {
-      Line line = new Line(0, 1 + seed % 4, 25, new Random(seed));
-      Share team = line.team(5 * MIB);
+      Line line = new Line(isEachATeam ? 5 * MIB : 0, 1 + seed % 4, 25, new Random(seed));
+      Share common = line.team(5 * MIB);
       List<List<Flow>> flows = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
+        Share team = isEachATeam ? line.team(0) : common;
         flows.add(List.of(line.flow(team, MIB * (105 + seed % 15) / 100).busy()));
         line.pass(seed % 7);
       }
@@ -133,6 +136,34 @@ final class SharesTest {
       for (long bytes : measure(line, flows)) {
         assertThat(bytes).isCloseTo(MIB, withinPercentage(5));
       }
+    }
+  }
+
+  /// If they counted as busy at the relay, the team without a cap would get a 51st of each round.
+  @Test
+  void teamsAtTheirCapsLeaveTheRestToAnother(Random random) {
+    Line line = new Line(20 * MIB, 2, 3, random);
+    for (int i = 0; i < 50; i++) {
+      line.busyFlows(line.team(16 * KIB), 1);
+    }
+
+    long[] got = measure(line, List.of(line.busyFlows(line.team(0), 1)));
+
+    assertThat(got[0]).isCloseTo(20 * MIB - 50 * 16 * KIB, withinPercentage(3));
+  }
+
+  /// The relay's rate holds them back, so they count as busy there although they have caps.
+  @Test
+  void teamsBelowTheirCapsGetEqualSharesWithLateTicks(Random random) {
+    Line line = new Line(50 * MIB, 2, 50, random);
+    List<List<Flow>> flows = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      flows.add(line.busyFlows(line.team(MIB * 3 / 2), 1 + i % 3));
+      line.pass(random.nextInt(7));
+    }
+
+    for (long bytes : measure(line, flows)) {
+      assertThat(bytes).isCloseTo(MIB, withinPercentage(4));
     }
   }
 
@@ -226,6 +257,28 @@ final class SharesTest {
     }
   }
 
+  /// Each download uses its gift, and then waits for rounds. If its gift still counted, none would
+  /// be left for the pairs with a message.
+  @Test
+  void theFirstMessageOfAPairDoesNotWaitBesideShortDownloads(Random random) {
+    Line line = new Line(0, 2, 3, random);
+    Share team = line.team(MIB);
+    line.busyFlows(team, 1);
+    line.pass(SETTLE_MS);
+    int waits = 0;
+
+    for (int i = 0; i < 500; i++) {
+      line.flow(team, 0).send(20 * KIB);
+      line.pass(10);
+      Flow talker = line.flow(team, 0);
+      talker.send(100);
+      waits += talker.waits;
+      line.pass(10);
+    }
+
+    assertThat(waits).isLessThan(25);
+  }
+
   @Test
   void aLoadBelowTheRateNeverWaits(Random random) {
     Line line = new Line(100 * MIB, 2, 3, random);
@@ -261,6 +314,39 @@ final class SharesTest {
     for (Flow flow : flows) {
       assertThat(flow.readBytes).isCloseTo(20 * MIB / 50, withinPercentage(10));
     }
+  }
+
+  /// Most of them find no room at first, and wait. If their pause then earned them the credit of a
+  /// waiting team, each turn would take four times as long.
+  @Test
+  void teamsThatBeginAfterAPauseAllReadWithinASecond(Random random) {
+    Line line = new Line(20 * MIB, 2, 3, random);
+    List<Flow> paused = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      paused.add(line.flow(line.team(0), 0));
+    }
+    line.busyFlows(line.team(0), 1);
+    line.pass(SETTLE_MS);
+
+    paused.forEach(Flow::busy);
+    line.pass(1000);
+
+    assertThat(paused.stream().filter(flow -> flow.readBytes == 0).count()).isZero();
+  }
+
+  /// Each grant is a second's share, so all teams are in debt at once. Small rounds would leave the
+  /// line idle until they have repaid it.
+  @Test
+  void manyTeamsInDebtUseTheWholeRate(Random random) {
+    Line line = new Line(1000L * Throttle.GRANT_BYTES, 2, 3, random);
+    List<Flow> flows = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      flows.addAll(line.busyFlows(line.team(0), 1));
+    }
+
+    long[] got = measure(line, List.of(flows));
+
+    assertThat(got[0]).isCloseTo(1000L * Throttle.GRANT_BYTES, withinPercentage(3));
   }
 
   @Test
