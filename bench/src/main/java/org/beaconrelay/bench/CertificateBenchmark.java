@@ -19,11 +19,11 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/// What a relay does to check the certificate of a link, with all parsing.
+/// A relay's work to check the certificate of a link, with all parsing.
 ///
 /// Run: `bench/run Certificate`
 public class CertificateBenchmark extends RelayRole {
-  /// What computes ECDSA. A relay uses the JDK only if AWS-LC cannot be loaded.
+  /// The library that computes ECDSA. A relay uses the JDK only if AWS-LC cannot be loaded.
   @Param({"aws-lc", "jdk"})
   private String library = "";
 

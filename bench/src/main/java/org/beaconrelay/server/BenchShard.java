@@ -124,7 +124,7 @@ final class BenchShard implements EventLoop {
       }
     }
 
-    /// Fills the shard with pairs without TLS. What one end sends comes back on this wire.
+    /// Fills the shard with pairs without TLS. The bytes that one end sends come back on this wire.
     ///
     /// @return one link of each pair, in random order
     List<Link> openManyPairs() throws IOException, InterruptedException {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullUnmarked;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Setup;
 
-/// What a relay itself does for 100,000 idle links. TCP's keepalive probes never wake it: the
-/// kernel sends and answers them.
+/// A relay's own work for 100,000 idle links. TCP's keepalive probes never wake it: the kernel
+/// sends and answers them.
 @NullUnmarked
 public class KeepaliveBenchmark extends RelayRole {
   /// A frame of 8 bytes in a TLS record.

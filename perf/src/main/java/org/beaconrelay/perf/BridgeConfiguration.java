@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration file of an operator's bridge, as `beacon bridge` reads it.
 public final class BridgeConfiguration {
-  /// What changes how much a bridge carries. Its relays, services, identity and files for output
-  /// must not apply to one that is only measured.
+  /// The options that change how much a bridge carries. Its relays, services, identity and files
+  /// for output must not apply to one that is only measured.
   private static final List<Option<?>> LIMITS =
       List.of(
           BridgeOptions.POOL,

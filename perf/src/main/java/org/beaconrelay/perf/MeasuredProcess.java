@@ -149,7 +149,7 @@ public record MeasuredProcess(ProcessHandle main) {
     return times;
   }
 
-  /// @return empty if the thread has just ended, as those of Java's compiler do
+  /// @return empty if the thread has just ended, as Java's compiler threads do
   private static String statOf(Path thread) throws IOException {
     try {
       return Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
@@ -181,7 +181,8 @@ public record MeasuredProcess(ProcessHandle main) {
     return memoryBytes(all());
   }
 
-  /// Resident memory of those that have `PART=part` in their environment; 0 if there are none.
+  /// Resident memory of the processes that have `PART=part` in their environment; 0 if there are
+  /// none.
   public long memoryBytes(String part) throws IOException {
     List<ProcessHandle> chosen = new ArrayList<>();
     for (ProcessHandle process : all()) {

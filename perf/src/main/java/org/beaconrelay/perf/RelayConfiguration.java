@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration file of an operator's relay, as `beacon relay` reads it.
 public record RelayConfiguration(OptionValues values) {
-  /// What changes the cost of a relay. Its addresses, access lists and files for output must not
-  /// apply to one that is only measured.
+  /// The options that change the cost of a relay. Its addresses, access lists and files for output
+  /// must not apply to one that is only measured.
   private static final List<Option<?>> COSTLY =
       List.of(
           RelayOptions.TLS,
@@ -52,7 +52,7 @@ public record RelayConfiguration(OptionValues values) {
     return flags(values, COSTLY);
   }
 
-  /// Those of these options that are given.
+  /// The flags for the given options among `options`.
   static List<String> flags(OptionValues values, List<Option<?>> options) {
     return options.stream().filter(values::isGiven).map(option -> flag(values, option)).toList();
   }

@@ -1,4 +1,4 @@
-/// Measures a relay from outside: what it costs, how fast it is, and how many replicas a load
+/// Measures a relay from outside: its cost, its speed, and the number of replicas that a load
 /// needs.
 ///
 /// This package has what all tools share: the relay that is measured, and the progress line.

@@ -25,7 +25,7 @@ import org.beaconrelay.endpoint.tls.TlsContexts;
 import org.openjdk.jmh.annotations.Benchmark;
 
 /// The handshake of a link's outer TLS, with the endpoint's certificate and without sockets. The
-/// time is that of both sides together.
+/// time covers both sides.
 ///
 /// Run: `bench/run Handshake`
 public class HandshakeBenchmark extends RelayRole {

@@ -242,7 +242,7 @@ public final class CompareCommand extends ToolCommand {
     }
   }
 
-  /// Those that make sense only in a comparison are not among the scenarios of `beacon load`.
+  /// Scenarios that make sense only in a comparison are not among the scenarios of `beacon load`.
   static Path scenario(String name) {
     Path own = PERF.resolve("peers/scenarios/" + name + ".properties");
     return Files.exists(own) && !Files.isRegularFile(Path.of(name)) ? own : Path.of(name);

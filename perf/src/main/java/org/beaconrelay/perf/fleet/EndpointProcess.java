@@ -17,7 +17,7 @@ public final class EndpointProcess implements AutoCloseable {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final int POLL_MS = 50;
 
-  /// What an endpoint writes before a problem.
+  /// The prefix of a line in which an endpoint reports a problem.
   private static final String PROBLEM = "beacon: ";
 
   private final Process process;

@@ -30,7 +30,7 @@ import org.beaconrelay.perf.Progress;
 import org.jspecify.annotations.Nullable;
 
 /// A bridge that a tool starts on the cores of its relay, with a [TestService] behind it, and its
-/// brokers on the cores of the tool. A broker is a process, or shares that of the tool.
+/// brokers on the cores of the tool. A broker has its own process, or runs in the tool's.
 ///
 /// **Owns:** the processes and the service. The shared brokers and the temporary folder stay until
 /// this process ends.

@@ -37,7 +37,7 @@ import org.beaconrelay.identity.invitation.Invitation;
 /// | order | answer |
 /// |---|---|
 /// | `start` | `started`, when all brokers listen |
-/// | `certificates` | `certificates`, and when that of each broker ends, in seconds since 1970 |
+/// | `certificates` | `certificates`, and when each broker's certificate ends, in seconds since 1970 |
 /// | `offers` | `offers`, and for each broker the numbers of services that its bridges offer, as in `1,2`; or `-` |
 public final class Swarm implements EndpointObserver {
   private final List<SwarmBroker> brokers = new ArrayList<>();

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// @param log the relay's connection log, with whole pair_ids
 /// @param admin the address of its admin port
 /// @param left the number of pairs that are not open yet
-/// @param carried what each pair has carried, by pair_id
+/// @param carried the bytes that each pair has carried, by pair_id
 record Accounting(
     PairSource source, Path log, String admin, AtomicInteger left, Map<Long, Carried> carried) {
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);

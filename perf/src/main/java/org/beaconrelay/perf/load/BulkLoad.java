@@ -11,7 +11,7 @@ import org.beaconrelay.perf.pairs.PairSockets;
 /// Sends bytes through all pairs, from bridge to broker or both ways: as many as the relay takes,
 /// or at a set rate.
 final class BulkLoad extends Load {
-  /// What flows against the stream from bridge to broker.
+  /// The traffic that flows against the stream from bridge to broker.
   enum Directions {
     ONE,
     BOTH,

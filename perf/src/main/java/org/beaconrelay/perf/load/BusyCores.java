@@ -7,7 +7,7 @@ import java.util.Locale;
 /// How many cores generator and relay have kept busy during a measurement.
 ///
 /// @param relay NaN if its process cannot be seen
-/// @param others what other programs have kept busy of these cores
+/// @param others how many of these cores other programs have kept busy
 /// @param stolenShare of their time: see [HostTime]
 record BusyCores(
     double generator,

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /// How many cores each role of a chain has kept busy during a measurement.
 ///
 /// @param roles the generator is the last, and the only one if the chain is deployed
-/// @param others what other programs have kept busy of the cores of all roles
+/// @param others how many of the roles' cores other programs have kept busy
 /// @param stolenShare of their time: see [HostTime]
 record ChainCores(List<Role> roles, double others, double stolenShare) {
   /// @param name such as `the bridge`

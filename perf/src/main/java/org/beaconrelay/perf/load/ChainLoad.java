@@ -28,7 +28,7 @@ abstract class ChainLoad extends Load {
     void run() throws IOException;
   }
 
-  /// @param operation what messages call one, such as `a request`
+  /// @param operation the name of one operation in messages, such as `a request`
   ChainLoad(String operation, List<InetSocketAddress> brokers) {
     this.operation = operation;
     this.brokers = brokers;

@@ -22,7 +22,7 @@ final class ChainMeter {
   /// @param compilers by thread
   private record Times(Duration all, long atNs, Map<String, Duration> compilers) {}
 
-  /// @param figures by the target of a [MeasuredRun]. Those of [MeasuredRun#CHAIN] come last
+  /// @param figures by the target of a [MeasuredRun]. The figures of [MeasuredRun#CHAIN] come last
   record Result(ChainCores cores, Map<String, Map<Figure, Double>> figures) {}
 
   private final Map<String, List<MeasuredProcess>> processes;

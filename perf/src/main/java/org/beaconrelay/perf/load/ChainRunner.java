@@ -20,7 +20,7 @@ record ChainRunner(
     List<InetSocketAddress> brokers,
     Map<String, List<MeasuredProcess>> processes) {
 
-  /// @return a run for each role that is measured, and last that of [MeasuredRun#CHAIN]
+  /// @return a run for each role that is measured, and last the run of [MeasuredRun#CHAIN]
   /// @throws IOException if a connection has failed, or a byte was wrong
   List<MeasuredRun> run(Timeline timeline) throws IOException, InterruptedException {
     ChainSettings asked = ChainSettings.of(scenario);

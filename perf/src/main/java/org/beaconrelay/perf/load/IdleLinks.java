@@ -21,7 +21,7 @@ import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.results.Figure;
 
-/// Measures how much memory each waiting link or idle pair takes, and that of the endpoints if the
+/// Measures how much memory each waiting link or idle pair takes, also in the endpoints if the
 /// pairs go through a chain.
 final class IdleLinks {
   private static final int WARMUP_LINKS = 100;
@@ -74,7 +74,7 @@ final class IdleLinks {
     }
   }
 
-  /// Java and the kernel free memory on their own, which can outweigh that of few links.
+  /// Java and the kernel free memory on their own, which can outweigh the memory of few links.
   static void putEach(Map<Figure, Double> figures, Figure figure, double bytes, Timeline timeline) {
     if (bytes > 0) {
       figures.put(figure, bytes);

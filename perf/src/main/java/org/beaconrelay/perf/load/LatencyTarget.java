@@ -54,7 +54,7 @@ public record LatencyTarget(OptionalDouble p99Us) {
     return new MeasuredRun(run.scenario(), run.settings(), run.target(), figures);
   }
 
-  /// What a run that has carried its whole load says at its end.
+  /// The closing message of a run that has carried its whole load.
   ///
   /// @param latenciesNs empty if it measures none
   String verdict(Histogram latenciesNs) {

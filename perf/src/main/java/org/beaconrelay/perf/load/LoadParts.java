@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.results.Figure;
 
-/// The loads of one run, through warm-up, measurement and end. Latencies are those of the first.
+/// The loads of one run, through warm-up, measurement and end. Only the first load's latencies
+/// count.
 ///
 /// **Owns:** the loads. **Thread:** confined to one.
 final class LoadParts implements Closeable {
@@ -24,7 +25,7 @@ final class LoadParts implements Closeable {
   private final List<Load> loads = new ArrayList<>();
   private final Timeline timeline;
 
-  /// What a measurement has reached.
+  /// The duration of a measurement, and the rates that it has reached.
   ///
   /// @param perSecond the growth of [Load#done], for each load
   record Reached(double seconds, List<Double> perSecond) {}

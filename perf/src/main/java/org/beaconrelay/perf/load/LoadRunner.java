@@ -142,7 +142,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     }
   }
 
-  /// What a run has measured that has ended early, after at least a second.
+  /// The figures of a run that has ended early, after at least a second.
   static Map<Figure, Double> partial(Scenario scenario, Timeline timeline) {
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
     figures.putAll(timeline.losses);

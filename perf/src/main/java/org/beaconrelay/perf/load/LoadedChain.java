@@ -19,12 +19,12 @@ import org.beaconrelay.perf.results.MeasuredRun;
 
 /// A bridge and brokers at a relay of this tool, which scenarios with `load=chain` run against.
 ///
-/// **Owns:** bridge and brokers. Those that share this process run until it ends.
+/// **Owns:** bridge and brokers. Brokers that share this process run until it ends.
 public final class LoadedChain implements Closeable {
   /// The `load` of the runs in which brokers open their tunnels.
   public static final String TUNNELS = "tunnels";
 
-  /// Up to so many brokers get a process each. More share that of the tool.
+  /// Up to so many brokers get a process each. More run in the tool's process.
   public static final int MAX_PROCESSES = 8;
 
   /// So many fit into the memory of the tool.
@@ -53,7 +53,7 @@ public final class LoadedChain implements Closeable {
 
   /// Starts the brokers that the scenario lacks, and keeps them for later runs.
   ///
-  /// @return the runs of relay, bridge and brokers, and last that of [MeasuredRun#CHAIN]
+  /// @return the runs of relay, bridge and brokers, and last the run of [MeasuredRun#CHAIN]
   /// @throws IOException if a connection has failed, or a byte was wrong
   public List<MeasuredRun> run(Scenario scenario) throws IOException, InterruptedException {
     return run(scenario, new Timeline(null));
@@ -96,7 +96,7 @@ public final class LoadedChain implements Closeable {
     return processes;
   }
 
-  /// Those of the scenario, and what else changes the cost.
+  /// The scenario's settings, and the other settings that change the cost.
   Map<String, String> settings(Scenario scenario) {
     Map<String, String> settings = new TreeMap<>(scenario.settings());
     settings.putAll(ofRelay);

@@ -68,7 +68,7 @@ public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
     return new MeasuredRun(scenario.name(), settings(scenario), MeasuredRun.RELAY, figures);
   }
 
-  /// Those of the scenario, and what else changes the cost.
+  /// The scenario's settings, and the other settings that change the cost.
   Map<String, String> settings(Scenario scenario) throws IOException {
     Map<String, String> settings = new TreeMap<>(scenario.settings());
     settings.putAll(pairs.settings());

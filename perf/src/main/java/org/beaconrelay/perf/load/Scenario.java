@@ -71,7 +71,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   /// Reads a scenario from a properties file.
   ///
   /// @param given a file, or the name of a scenario that comes with Beacon
-  /// @param changes values that replace those of the file
+  /// @param changes values that override the file
   /// @throws IllegalArgumentException if there is no such scenario, or keys are missing or unknown
   public static Scenario read(Path given, Map<String, String> changes) throws IOException {
     Path file = find(given, Path.of(""));

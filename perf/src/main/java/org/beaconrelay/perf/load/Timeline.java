@@ -20,8 +20,8 @@ import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;
 import org.jspecify.annotations.Nullable;
 
-/// What a run has measured in each second. The printed percentiles, the interval log and the page
-/// all come from here. It keeps no histogram of a second, so a long run needs little memory.
+/// The measurements of a run for each second. The printed percentiles, the interval log and the
+/// page all come from here. It keeps no histogram of a second, so a long run needs little memory.
 ///
 /// **Thread:** confined to one. **Owns:** the file of the log.
 final class Timeline implements Closeable {
@@ -35,7 +35,7 @@ final class Timeline implements Closeable {
   /// @param count of the measured times; without any, the percentiles are 0
   record Second(double endS, double perSecond, long count, long p50Ns, long p99Ns, long maxNs) {}
 
-  /// What was rejected or left out, if the run has ended early.
+  /// The operations that were rejected or left out, if the run has ended early.
   final Map<Figure, Double> losses = new EnumMap<>(Figure.class);
 
   private final Histogram total = new Histogram(DIGITS);
@@ -80,7 +80,7 @@ final class Timeline implements Closeable {
     return List.copyOf(bulkPerSecond);
   }
 
-  /// Adds times that count for no second: those of operations that end after the last one.
+  /// Adds times that count for no second, because their operations end after the last one.
   void add(Histogram timesNs) throws IOException {
     total.add(timesNs);
     if (logFile == null) {

@@ -20,7 +20,7 @@ import org.beaconrelay.perf.results.FigureSpread;
 
 /// Measures how long a [Transfer] on a new connection takes, beside idle or busy connections.
 ///
-/// **Owns:** those other connections.
+/// **Owns:** the idle or busy connections.
 final class Transfers implements Closeable {
   private static final int MIB = 1 << 20;
   private static final Transfer REQUEST = Transfer.of(0, 500);

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 
-/// The generator's two ends of a pair: what is written into one comes out of the other.
+/// The generator's two ends of a pair. Bytes written into one come out of the other.
 ///
 /// **Owns:** both.
 ///

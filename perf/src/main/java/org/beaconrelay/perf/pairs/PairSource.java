@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 public interface PairSource extends Closeable {
   /// A pair whose bridge waits for its broker.
   ///
-  /// **Owns:** the broker's connection, which is also that of the pair.
+  /// **Owns:** the broker's connection, which the pair then uses.
   interface Pending extends Closeable {
     /// Connects the broker to the bridge, and returns when both ends can send.
     PairSockets join() throws IOException;

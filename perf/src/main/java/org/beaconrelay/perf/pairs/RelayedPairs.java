@@ -58,7 +58,8 @@ public final class RelayedPairs implements PairSource {
     }
   }
 
-  /// What changes the cost of pairs, for [MeasuredRun#settings]. It is known after the first pair.
+  /// The settings that change the cost of pairs, for [MeasuredRun#settings]. They are known after
+  /// the first pair.
   public Map<String, String> settings() {
     return Map.of(
         "tls",

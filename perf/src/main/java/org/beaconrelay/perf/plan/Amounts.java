@@ -58,7 +58,7 @@ final class Amounts {
     return String.join(", ", parts);
   }
 
-  /// What is needed, of what is there.
+  /// The needed amount and the available amount, as text.
   static String of(Usage usage) {
     double needed = usage.needed();
     double available = usage.available();

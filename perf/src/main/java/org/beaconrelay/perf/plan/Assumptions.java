@@ -154,7 +154,7 @@ final class Assumptions {
     all.add(new Assumption(text, "", ""));
   }
 
-  /// Those that no option changes.
+  /// The assumptions that no option changes.
   List<String> fixed() {
     List<String> fixed = new ArrayList<>(List.of(failures()));
     if (plan.question.workload().hasFleet()) {

@@ -43,11 +43,11 @@ final class BridgePlan {
   /// The most that a quiet connection was measured to take, in the process and in the kernel.
   static final long CONNECTION_BYTES = 13 << 10;
 
-  /// What Java's compiler takes beside the load for minutes, because a bridge optimizes its code
-  /// late. It does not grow with the cores, so it matters only on a fraction of one.
+  /// The cores that Java's compiler takes beside the load for minutes, because a bridge optimizes
+  /// its code late. This does not grow with the node, so it matters only on a fraction of one.
   private static final double COMPILER_CORES = 0.05;
 
-  /// Those of Java, and the waiting links.
+  /// The open files of Java itself, and of the waiting links.
   private static final int OWN_FILES = 256;
 
   /// A PING and its answer are a third of the messages of a request.
@@ -118,7 +118,7 @@ final class BridgePlan {
     return BridgeConfiguration.givenCommonLimit(config).isPresent();
   }
 
-  /// What a common limit allows if the whole load is for one service.
+  /// The connections that a common limit allows if the whole load is for one service.
   private int ofOneService(int commonLimit) {
     boolean hasSeveral =
         config.isGiven(BridgeOptions.SERVICES) && config.get(BridgeOptions.SERVICES).size() > 1;
@@ -175,7 +175,7 @@ final class BridgePlan {
     return 2 * bufferBytes > nodes.memoryBytes() ? Math.max(bytes, 2.0 * bufferBytes) : bytes;
   }
 
-  /// What one bridge does.
+  /// The work of one bridge.
   Demand demand(Workload load) {
     Fleet fleet = load.fleet();
     double pings = fleet.pingsPerSecond() * fleet.shareOfBridge() * load.tunnels(replicas);
@@ -188,7 +188,7 @@ final class BridgePlan {
     return costs.busyCores(demand(load));
   }
 
-  /// Those of open and of closed connections to the service.
+  /// The local ports of open and of closed connections to the service.
   private static double servicePorts(Workload load) {
     Fleet fleet = load.fleet();
     return fleet.requestsPerSecond() / fleet.busyBridges() * fleet.portHeldS() + connections(load);

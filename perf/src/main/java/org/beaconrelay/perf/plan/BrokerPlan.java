@@ -10,7 +10,7 @@ import org.beaconrelay.perf.plan.Usage.Remedy;
 import org.beaconrelay.perf.plan.Usage.Unit;
 import org.beaconrelay.perf.results.Figure;
 
-/// What each broker needs, if all share the load evenly.
+/// The resources that each broker needs, if all share the load evenly.
 ///
 /// @param node the largest that a broker can get
 /// @param sizedFor the load that the settings are chosen for

@@ -30,11 +30,12 @@ final class Calibration {
   /// The brokers of each pass, and of the warm-up.
   private static final int BROKERS = 250;
 
-  /// Those with traffic, each with a download. The same bytes cost half as much again as through
-  /// 32. More brokers would ask for the bridges too often, which the plan counts separately.
+  /// The brokers with traffic, each with a download. The same bytes cost half as much again as
+  /// through 32. More brokers would ask for the bridges too often, which the plan counts
+  /// separately.
   private static final int FLEET = 128;
 
-  /// Those that find the full speed of bulk data. More are slower together.
+  /// The brokers that find the full speed of bulk data. More are slower together.
   private static final int FAST_FLEET = 32;
 
   private static final int STREAMS_OF_BROKER = 4;
@@ -167,7 +168,7 @@ final class Calibration {
     check(chain, randomLoads, requests, mbit);
   }
 
-  /// @return the run of a single broker, or else those of relay and bridge
+  /// @return the run of a single broker, or else the runs of relay and bridge
   private static List<MeasuredRun> paced(
       LoadedChain chain, int brokers, double requests, double mbit)
       throws IOException, InterruptedException {
@@ -184,8 +185,8 @@ final class Calibration {
             + " calibrate again");
   }
 
-  /// Halves the downloads too. Each sends 20 packets a second however slow it is, and those of a
-  /// whole fleet alone can be too much for a busy host.
+  /// Halves the downloads too. Each sends 20 packets a second however slow it is, and the packets
+  /// of a whole fleet alone can be too much for a busy host.
   static Scenario halved(int times, int brokers, double requests, double mbit) throws IOException {
     double share = Math.pow(0.5, times);
     return traffic(brokers, 1, (int) Math.ceil(share * requests), (int) Math.ceil(share * mbit))

@@ -21,11 +21,11 @@ final class CapacityPlan {
 
   private static final int BISECTIONS = 50;
 
-  /// What the user asks.
+  /// The user's input: a load, and the nodes to carry it.
   ///
   /// @param replicas empty if the plan chooses their number
   /// @param headroom the share of each ceiling that stays free
-  /// @param open what else the plan chooses, in place of the values here
+  /// @param open the other values that the plan chooses, in place of the values here
   record Question(
       Workload workload,
       Nodes relays,
@@ -113,14 +113,14 @@ final class CapacityPlan {
     return new CapacityPlan(question, costs, new Replicas(Replicas.MAX)).hasEnoughReplicas();
   }
 
-  /// What the busiest relay, bridge and broker do all the time, while one of each has failed.
+  /// The steady work of the busiest relay, bridge and broker, while one of each has failed.
   Demand steadyWork() {
     Workload load = question.workload();
     Demand work = load.perReplica(relays.replicas);
     if (!load.hasFleet()) {
       return work;
     }
-    // The new tunnels of a broker are among those of its bridge.
+    // The new tunnels of a broker count among its bridge's new tunnels.
     Demand ofBroker = BrokerPlan.demand(load);
     return work.plus(bridges.demand(load))
         .plus(
@@ -167,7 +167,7 @@ final class CapacityPlan {
         new Recovery(relays, bridges, costs)::usages);
   }
 
-  /// Those of all that the load needs, the lowest first.
+  /// The ceilings of all resources that the load needs, the lowest first.
   List<Ceiling> ceilings() {
     return parts()
         .flatMap(part -> ceilings(factor -> part.apply(question.workload().times(factor))))

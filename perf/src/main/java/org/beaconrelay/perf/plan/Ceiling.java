@@ -5,7 +5,8 @@ package org.beaconrelay.perf.plan;
 /// @param usage at the planned load
 /// @param factor at most [#MAX_FACTOR]
 /// @param withHeadroom at the multiple of the load that the headroom is for
-/// @param growth what each further multiple of the load adds to the need, on average up to `factor`
+/// @param growth the amount that each further multiple of the load adds to the need, on average up
+///   to `factor`
 record Ceiling(Usage usage, double factor, Usage withHeadroom, double growth) {
   /// No estimate holds that far, so the search ends here.
   static final double MAX_FACTOR = 1_000;

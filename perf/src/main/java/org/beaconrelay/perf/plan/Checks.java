@@ -15,7 +15,8 @@ import org.beaconrelay.perf.results.TextTable;
 final class Checks {
   private static final double CPU_TOLERANCE = 0.25;
 
-  /// What was calculated for a load at one role, and what its runs have measured.
+  /// The cores that were calculated for a load at one role, and the cores that its runs have
+  /// measured.
   record Check(
       String part,
       String load,
@@ -29,8 +30,8 @@ final class Checks {
 
   final List<Check> all;
 
-  /// @param runs those with the same settings count as one load. Only those of a chain and mixed
-  ///   ones count
+  /// @param runs runs with the same settings count as one load. Only runs of a chain and mixed runs
+  ///   count
   Checks(List<MeasuredRun> runs, Costs costs) {
     all =
         runs.stream()

@@ -10,7 +10,7 @@ import org.beaconrelay.perf.load.LoadedChain;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// What one unit of work costs at the highest load that was measured.
+/// The cost of one unit of work at the highest load that was measured.
 ///
 /// @param each seconds of CPU
 /// @param load of the run that it is from

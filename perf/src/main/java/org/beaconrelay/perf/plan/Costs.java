@@ -15,7 +15,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 ///
 /// @param relayBytes the memory of a relay without links
 record Costs(Map<Work, Cost> all, double relayBytes) {
-  /// What `own` has not measured with real tunnels costs the most that any file has seen.
+  /// Work that `own` has not measured with real tunnels costs the most that any file has seen.
   static Costs of(List<Source> own, List<Source> published) {
     Map<Work, Cost> all = new EnumMap<>(Work.class);
     for (Work work : Work.values()) {
@@ -59,7 +59,7 @@ record Costs(Map<Work, Cost> all, double relayBytes) {
     return Objects.requireNonNull(all.get(work));
   }
 
-  /// Those of the parts of a load.
+  /// The costs of the parts of a load.
   Stream<Cost> of(Demand load) {
     return load.parts().keySet().stream().map(this::of);
   }
@@ -68,7 +68,7 @@ record Costs(Map<Work, Cost> all, double relayBytes) {
     return of(load).mapToDouble(cost -> load.of(cost.work()) * cost.each()).sum();
   }
 
-  /// What the cores for this load are calculated from.
+  /// Whether the cores for this load come from published or from measured costs.
   Usage.Basis basis(Demand load) {
     return of(load).anyMatch(Cost::isPublished) ? Usage.Basis.PUBLISHED : Usage.Basis.MEASURED;
   }

@@ -8,7 +8,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 /// The load of one process, or of several together.
 ///
 /// @param parts there is none without load
-/// @param pairs those that stay open. Like waiting links, they only take memory and descriptors
+/// @param pairs the pairs that stay open. Like waiting links, they only take memory and descriptors
 /// @param waitingLinks at each replica
 record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
   static final double MBIT_PER_GBIT = 1_000;
@@ -61,7 +61,7 @@ record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
     return parts.getOrDefault(work, 0.0);
   }
 
-  /// What comes in, with the headers of its messages. As much goes out.
+  /// The incoming traffic, with the headers of its messages. As much goes out.
   double networkGbit() {
     double messages = of(Work.MESSAGES) + Fleet.MESSAGES_PER_REQUEST * of(Work.BRIDGE_REQUESTS);
     return of(Work.BULK)

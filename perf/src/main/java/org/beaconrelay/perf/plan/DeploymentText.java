@@ -12,7 +12,7 @@ import org.beaconrelay.perf.plan.Sizing.Choice;
 import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 
-/// What to buy: the nodes of a plan, and why its layout is as it is.
+/// Describes the nodes of a plan, and why its layout is as it is.
 record DeploymentText(CapacityPlan plan) {
   /// With less bulk data, one connection is too far from its limit to name it.
   private static final double NOTABLE_BULK_CORES = 0.1;
@@ -127,7 +127,7 @@ record DeploymentText(CapacityPlan plan) {
             Collectors.joining("", "This load needs more bridges than the two of the guide.", ""));
   }
 
-  /// Those that only the other layout has, even on the largest nodes.
+  /// The shortages that only the other layout has, even on the largest nodes.
   private Stream<Usage> shortagesWith(Workload layout) {
     List<String> own =
         plan.wanted().stream().filter(usage -> !usage.fits()).map(Usage::name).toList();

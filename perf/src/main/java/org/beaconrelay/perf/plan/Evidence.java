@@ -19,7 +19,7 @@ import org.beaconrelay.server.HeapNeeds;
 
 /// The measurements behind a plan.
 ///
-/// @param own those of the user, if any
+/// @param own the user's own measurements, if any
 record Evidence(List<Source> own, List<Source> published) {
   /// The facts of a file that the report names.
   private static final List<String> FACTS = List.of("cpu", "kernel", Congestion.FACT, "commit");
@@ -40,7 +40,7 @@ record Evidence(List<Source> own, List<Source> published) {
     return works.stream().map(plan.costs::of).toList();
   }
 
-  /// What a reader of the answer has to know.
+  /// The caveats about these measurements, for the reader of the answer.
   List<String> notes(CapacityPlan plan) {
     List<Cost> fromOthers = used(plan).stream().filter(Cost::isPublished).toList();
     if (fromOthers.isEmpty()) {

@@ -5,10 +5,10 @@ import org.beaconrelay.machines.Timeouts;
 import org.beaconrelay.machines.broker.KnownBridges;
 import org.beaconrelay.protocol.BridgeList;
 
-/// Endpoints and their traffic, as a planner knows them. What each needs is in docs/capacity.md.
+/// Endpoints and their traffic, as a planner knows them. docs/capacity.md lists the needs of each.
 ///
 /// @param clusters each reaches the relay from one address
-/// @param pods those with a broker, in each cluster
+/// @param pods the pods with a broker, in each cluster
 /// @param invitations the records in the list of brokers
 /// @param podsOfInvitation the pods that a bridge counts as one broker
 /// @param connections that each pod keeps open
@@ -83,7 +83,7 @@ record Fleet(
     return Math.clamp(bridges - 1, 1, BridgeList.MAX_TAGS);
   }
 
-  /// Those of them that share the callers. A few brokers do not use all.
+  /// The bridges that share the callers. A few brokers do not use all.
   double busyBridges() {
     return Math.min(bridgesLeft(), Math.max(1, brokers()) * KnownBridges.MAX_USED);
   }
@@ -123,7 +123,7 @@ record Fleet(
     return Math.min(requestsPerSecond, brokers() * 1e3 / Timeouts.LIST_MS);
   }
 
-  /// What it asks of all replicas together.
+  /// The fleet's load on all replicas together.
   ///
   /// @param tunnels from each broker to each of its bridges
   /// @param pool the `--pool` of each bridge

@@ -45,7 +45,7 @@ record LoadCheck(CapacityPlan plan, QuestionOptions asked) {
       Fleet fleet = load.fleet();
       double sizeBytes =
           requests == 0 ? 0 : fleet.requestBytes() / 2 * (fleet.requestsPerSecond() / requests);
-      // What does not fit into a request becomes bulk data.
+      // Bytes that do not fit into a request become bulk data.
       double excessGbit = requests * Math.max(0, sizeBytes - MAX_SIZE_BYTES) * 2 * Byte.SIZE / 1e9;
       return new Chain(
           up(brokers),
@@ -94,7 +94,7 @@ record LoadCheck(CapacityPlan plan, QuestionOptions asked) {
     return plan.question.workload();
   }
 
-  /// The load of one bridge, or without bridges that of one replica.
+  /// The load of one bridge, or of one replica if there are no bridges.
   private Chain share() {
     Workload load = load();
     Fleet fleet = load.fleet();
@@ -152,7 +152,7 @@ record LoadCheck(CapacityPlan plan, QuestionOptions asked) {
                         .toPlainString()));
   }
 
-  /// Those that start all processes themselves.
+  /// The commands that start all processes themselves.
   List<String> onOneHost() {
     List<String> commands = new ArrayList<>();
     if (hasChain() && fitsOneHost()) {

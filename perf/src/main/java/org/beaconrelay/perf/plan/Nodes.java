@@ -9,7 +9,7 @@ import org.beaconrelay.app.options.OptionValues;
 /// @param gbit of its network, in each direction
 /// @param openFiles empty if the plan may choose that limit
 /// @param localPorts the size of `net.ipv4.ip_local_port_range`
-/// @param config the plan keeps what it sets
+/// @param config the plan keeps the options that it sets
 record Nodes(
     double cores,
     long memoryBytes,
@@ -32,7 +32,7 @@ record Nodes(
     return new Nodes(cores, memoryBytes, network, openFiles, localPorts, config);
   }
 
-  /// The use of the node's memory, and that of the container's limit if it is lower.
+  /// The use of the node's memory, and of the container's limit if it is lower.
   List<Usage> memoryUsages(String name, double bytes, long limitBytes, Usage.Remedy remedy) {
     Usage ofNode = Usage.bytes(name, bytes, memoryBytes, remedy);
     return limitBytes < memoryBytes

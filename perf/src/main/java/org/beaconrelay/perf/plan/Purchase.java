@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// What to buy for a plan.
+/// The nodes to buy for a plan.
 ///
 /// @param items relays, and then bridges and brokers if the question has any
 record Purchase(boolean isEnough, List<Item> items) {
@@ -67,8 +67,8 @@ record Purchase(boolean isEnough, List<Item> items) {
     return new Purchase(plan.isEnough(), items);
   }
 
-  /// What this has in place of another purchase with the same roles, such as `you need 9 bridges
-  /// with …`.
+  /// Describes how this differs from another purchase with the same roles, such as `you need 9
+  /// bridges with …`.
   ///
   /// @return empty if nothing notable differs
   String changeFrom(Purchase other) {

@@ -34,12 +34,12 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
     return ROUND_TRIPS * load.roundTripS();
   }
 
-  /// Those that callers wait for. The others follow at the pace that the bridges set.
+  /// The tunnels that callers wait for. The others follow at the pace that the bridges set.
   static double tunnels(Workload load) {
     return load.hasFleet() ? load.fleet().brokers() * load.fleet().neededTunnelsOfBroker() : 0;
   }
 
-  /// Those that one cluster opens at one replica.
+  /// The links that one cluster opens at one replica.
   static double linksOfAddress(Workload load, Replicas replicas) {
     return tunnels(load) / load.fleet().clusters() / replicas.left();
   }

@@ -8,7 +8,7 @@ record Replicas(int deployed) {
   /// As in docs/production.md.
   static final int USUAL = 3;
 
-  /// Those that carry the load when one has failed. A single relay has to start again.
+  /// The replicas that carry the load when one has failed. A single relay has to start again.
   int left() {
     return Math.max(1, deployed - 1);
   }

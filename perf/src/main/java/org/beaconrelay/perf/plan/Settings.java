@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 
-/// What the plan has chosen for each relay, or for each bridge.
+/// The settings that the plan has chosen for each relay, or for each bridge.
 final class Settings {
   /// The default of jvm.options is three quarters of the memory, up to this.
   private static final long MAX_HEAP_BYTES = 4L << 30;
@@ -42,7 +42,7 @@ final class Settings {
     }
   }
 
-  /// Adds a line to those that the user has to set.
+  /// Adds a line that the user has to set.
   <T> void print(Option<T> option, T value) {
     lines.put(option.key(), option.type().format(value));
   }
@@ -70,7 +70,8 @@ final class Settings {
     return new LinkedHashMap<>(lines);
   }
 
-  /// The same, and those of these options that the user has set. A chart does not read their file.
+  /// The same lines, and one for each of `options` that the user has set. A chart does not read
+  /// their file.
   Map<String, String> linesWith(List<Option<?>> options) {
     Map<String, String> all = lines();
     // Both can have set a repeatable option, each for other services.

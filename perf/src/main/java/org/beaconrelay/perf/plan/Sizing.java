@@ -16,7 +16,7 @@ import org.beaconrelay.protocol.BridgeList;
 /// Chooses what a question leaves open: first the fewest bridges and replicas that carry the load
 /// on the largest nodes, and then the smallest nodes that do as well.
 record Sizing(Question question, Costs costs) {
-  /// What the plan can choose.
+  /// The values that the plan can choose.
   enum Choice {
     BRIDGES,
     /// Whether endpoints dial a load balancer, or each replica.
@@ -35,7 +35,7 @@ record Sizing(Question question, Costs costs) {
   /// In each cluster, as in the chart.
   static final int USUAL_BROKERS = 2;
 
-  /// What a node needs beside Beacon.
+  /// The memory that a node needs beside Beacon.
   private static final long SYSTEM_BYTES = 512L << 20;
 
   /// Sizes that are easy to get. Costs are measured on one core, so a larger load gets more nodes

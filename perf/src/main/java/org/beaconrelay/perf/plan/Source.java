@@ -64,7 +64,7 @@ record Source(String name, MeasuredRuns results, boolean isPublished) {
     return Quoted.line(SecretText.hide(name));
   }
 
-  /// Those that have carried their whole load.
+  /// The runs that have carried their whole load.
   List<MeasuredRun> runs() {
     return results.runs().stream().filter(MeasuredRun::carriedAll).toList();
   }

@@ -4,8 +4,8 @@ import java.util.Map;
 import org.beaconrelay.perf.load.LoadedChain;
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// What a run has sent. The same bytes cost several times as much in paced tunnels as in streams at
-/// full speed, because a process then wakes up for fewer of them.
+/// The kind of traffic that a run has sent. The same bytes cost several times as much in paced
+/// tunnels as in streams at full speed, because a process then wakes up for fewer of them.
 enum Traffic {
   /// As in a deployment: new connections at a set rate, and many brokers.
   PACED("paced tunnels", true),

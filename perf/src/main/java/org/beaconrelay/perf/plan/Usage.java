@@ -6,9 +6,9 @@ import org.beaconrelay.app.options.OptionValues;
 /// How much a load needs of something that is limited.
 ///
 /// @param name unique in a plan
-/// @param remedy what helps if there is too little
+/// @param remedy the change that helps if there is too little
 record Usage(String name, double needed, double available, Unit unit, Basis basis, Remedy remedy) {
-  /// What the figures count.
+  /// The unit of `needed` and `available`.
   enum Unit {
     COUNT,
     CORES,
@@ -17,7 +17,7 @@ record Usage(String name, double needed, double available, Unit unit, Basis basi
     SECONDS
   }
 
-  /// What the need is calculated from.
+  /// The source from which the need is calculated.
   enum Basis {
     RULES("the product's rules"),
     MEASURED("measured costs"),
@@ -30,7 +30,7 @@ record Usage(String name, double needed, double available, Unit unit, Basis basi
     }
   }
 
-  /// @param kind who has to change something
+  /// @param kind the party that has to change something
   record Remedy(Kind kind, String text) {
     /// From the smallest change to the largest.
     enum Kind {

@@ -2,7 +2,7 @@ package org.beaconrelay.perf.plan;
 
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// What a relay, a bridge or a broker spends processor time on.
+/// The kinds of work on which a relay, a bridge or a broker spends processor time.
 enum Work {
   /// A broker opens a tunnel, and asks for the bridges.
   PAIRINGS("pairings per second"),

@@ -5,7 +5,8 @@ import java.util.OptionalDouble;
 
 /// The load that is planned for.
 ///
-/// @param given what was named in the terms of a relay. It passes the endpoints too
+/// @param given the load that the user has named in the terms of a relay. It passes the endpoints
+///   too
 /// @param crossingShare the share of pairs whose ends are at different replicas; empty if each end
 ///   comes to a random one
 /// @param pool the `--pool` of each bridge
@@ -39,7 +40,7 @@ record Workload(
     return new Workload(given, fleet, share, pool, roundTripS, recoveryS);
   }
 
-  /// The traffic of all bridges together, which is also that of all brokers.
+  /// The traffic of all bridges together, which equals the traffic of all brokers.
   Demand ofEndpoints() {
     return new Demand(
         Map.of(
@@ -49,7 +50,7 @@ record Workload(
             Work.BRIDGE_BULK, fleet.gbitPerSecond() + given.of(Work.BULK)));
   }
 
-  /// Those that pods keep open, and those of the requests that are under way.
+  /// The connections that pods keep open, and the connections of the requests that are under way.
   double connections() {
     double underWay = fleet.requestsPerSecond() * ROUND_TRIPS_PER_REQUEST * roundTripS;
     return fleet.brokers() * fleet.connections() + underWay;
@@ -59,7 +60,7 @@ record Workload(
     return fleet.brokers() > 0;
   }
 
-  /// Whether endpoints know the address of each replica, and not only that of a load balancer.
+  /// Whether endpoints know the address of each replica, and not only a load balancer's.
   boolean isDirect() {
     return crossingShare.orElse(1) == 0;
   }
@@ -69,7 +70,7 @@ record Workload(
     return isDirect() && replicas.deployed() > 1 ? 2 : 1;
   }
 
-  /// What all replicas carry together, without second hops.
+  /// The load that all replicas carry together, without second hops.
   Demand total(Replicas replicas) {
     return given.plus(fleet.demand(tunnels(replicas), pool));
   }

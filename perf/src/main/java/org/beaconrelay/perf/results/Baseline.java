@@ -17,7 +17,7 @@ public record Baseline(MeasuredRuns earlier) {
   private static final Map<Double, Figure> PERCENTILES =
       Map.of(50.0, Figure.P50, 90.0, Figure.P90, 99.0, Figure.P99, 99.9, Figure.P99_9);
 
-  /// What each role of a chain has of its own.
+  /// The figures that are measured for each role of a chain.
   private static final List<Figure> OF_ROLES =
       List.of(
           Figure.CPU_PER_GIB,

@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What a run measures.
+/// A quantity that a run measures.
 public enum Figure {
   GIB_PER_SECOND("GiB/s", "%.2f"),
   CPU_PER_GIB("CPU, s/GiB", "%.3f"),
@@ -21,7 +21,7 @@ public enum Figure {
   ENDED_EARLY("PARTIAL: ended early after", Times.S),
   /// Links whose byte counts the relay has logged correctly.
   COUNTED("links counted correctly", "%.0f"),
-  /// What the generator has sent, and what the relay says of that.
+  /// The bytes that the generator has sent, and the relay's counts of them.
   SENT_BY_BRIDGES("sent by bridges, bytes", "%.0f"),
   SENT_BY_BROKERS("sent by brokers, bytes", "%.0f"),
   SENT("sent by both, bytes", "%.0f"),
@@ -56,7 +56,7 @@ public enum Figure {
   P50("latency p50", Times.US),
   P90("latency p90", Times.US),
   P99("latency p99", Times.US),
-  /// What the scenario allows.
+  /// The highest p99 that the scenario allows.
   P99_TARGET("target for p99", Times.US),
   /// The median of the seconds, so that a short pause of this host does not count.
   P99_TYPICAL("latency p99 of a typical second", Times.US),

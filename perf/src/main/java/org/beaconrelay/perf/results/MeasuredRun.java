@@ -7,19 +7,19 @@ import java.util.stream.Stream;
 /// The results of one run of a scenario.
 ///
 /// @param scenario its name
-/// @param settings those of the scenario, and whether links had outer `tls` and gave a `proof`
+/// @param settings the scenario's settings, and whether links had outer `tls` and gave a `proof`
 /// @param target the relay, a bridge, or `direct` for sockets without a relay
 public record MeasuredRun(
     String scenario, Map<String, String> settings, String target, Map<Figure, Double> figures) {
   public static final String RELAY = "relay";
 
-  /// The figures are those of a bridge.
+  /// The target of a bridge's figures.
   public static final String BRIDGE = "bridge";
 
-  /// The figures are those of a broker.
+  /// The target of a broker's figures.
   public static final String BROKER = "broker";
 
-  /// The figures are those that the callers of a chain see, and those of the generator.
+  /// The target of the figures that the callers of a chain see, and of the generator's figures.
   public static final String CHAIN = "chain";
 
   /// Stands for sockets that are connected without a relay.

@@ -53,7 +53,7 @@ public record MeasuredRuns(
     return read(Files.newInputStream(file), file);
   }
 
-  /// @param name what a message calls the stream, which this method closes
+  /// @param name the stream's name in messages. This method closes the stream
   public static MeasuredRuns read(InputStream in, Object name) throws IOException {
     try (in) {
       MeasuredRuns read = JSON.readValue(in, MeasuredRuns.class);

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.DoubleFunction;
 
 /// [MeasuredRuns] as text: a table for each scenario with a column for each target. If there are
-/// several relays, a second table divides the figures of the first by those of the others.
+/// several relays, a second table divides the first relay's figures by each other relay's.
 record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) {
   static String of(MeasuredRuns all) {
     StringBuilder text = new StringBuilder();

@@ -1,4 +1,4 @@
-/// What the tools measure, and its forms as JSON, tables and pages.
+/// The measurements of the tools, and their forms as JSON, tables and pages.
 @NullMarked
 package org.beaconrelay.perf.results;
 

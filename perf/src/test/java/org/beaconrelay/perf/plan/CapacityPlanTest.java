@@ -257,7 +257,7 @@ final class CapacityPlanTest {
         .contains("No, not with one group of replicas", "Or divide the load among");
   }
 
-  // ---- what to buy
+  // ---- the purchase
 
   /// The report if no size of a node is named.
   private String sized(String question) throws Exception {

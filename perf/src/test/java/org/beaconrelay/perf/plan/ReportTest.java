@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a reader needs to trust an answer: its doubts, assumptions, origin and check.
+/// The parts of an answer that let a reader trust it: its doubts, assumptions, origin and check.
 final class ReportTest {
   private static final String FLEET = "--clusters=20 --requests-per-second=5000 --port-reuse";
 

@@ -47,7 +47,7 @@ public final class RejectedException extends IOException {
 
   /// Whether a link has failed only because its relay does not know tags.
   ///
-  /// @param tag what the link has announced
+  /// @param tag the tag that the link has announced
   public static boolean isOfTag(Throwable problem, BridgeTag tag) {
     return problem instanceof RejectedException rejected
         && rejected.reason == RejectReason.BAD_FLAGS

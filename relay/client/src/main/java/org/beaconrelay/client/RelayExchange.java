@@ -21,7 +21,7 @@ public final class RelayExchange {
 
   /// Answers a relay's challenge.
   public interface Prover {
-    /// @param nonce what the relay sent with its challenge
+    /// @param nonce the random bytes that the relay sent with its challenge
     /// @param binding see [Proof#binding]; empty if the relay has no outer TLS
     /// @throws IOException if the endpoint cannot create a proof
     Proof prove(byte[] nonce, byte[] binding) throws IOException;
@@ -67,7 +67,7 @@ public final class RelayExchange {
 
   /// Takes the next message.
   ///
-  /// @return what to send; empty if nothing
+  /// @return the bytes to send; empty if there are none
   /// @throws RejectedException if the relay rejects the announce
   /// @throws IOException if the message is not what a relay may send now
   public byte[] receive(byte[] message) throws IOException {

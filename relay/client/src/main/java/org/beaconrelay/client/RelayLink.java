@@ -166,7 +166,7 @@ public class RelayLink implements AutoCloseable {
     }
   }
 
-  /// What the relay sends, inside the outer TLS if there is one.
+  /// The bytes that the relay sends, inside the outer TLS if there is one.
   protected final InputStream in() throws IOException {
     return current().getInputStream();
   }

@@ -53,7 +53,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   private final Hello own;
   private final Members members;
 
-  /// The connections that get changes: those of `members`, in a form that needs no lock.
+  /// The connections that get changes: the sessions of `members`, in a form that needs no lock.
   private final List<ReplicaSession> listeners = new CopyOnWriteArrayList<>();
 
   private final SequencedSet<Socket> strangers = new LinkedHashSet<>();

@@ -23,8 +23,8 @@ import org.beaconrelay.server.replicas.RemoteBridge;
 import org.beaconrelay.server.replicas.Replica;
 
 /// The connection to another member. Each side first sends all bridge links that wait at it, and
-/// then every change. What a member has sent is valid until the connection ends, so nothing has to
-/// be repeated or compared.
+/// then every change. A member's offers are valid until the connection ends, so nothing has to be
+/// repeated or compared.
 ///
 /// **Thread:** one that receives, one that sends, and any for the rest. **Owns:** its socket.
 final class ReplicaSession implements Replica {

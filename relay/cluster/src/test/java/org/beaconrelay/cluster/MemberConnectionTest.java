@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which relays accept each other as members.
+/// Tests which relays accept each other as members.
 final class MemberConnectionTest {
   private static final Hello HELLO = new Hello(true, 7800, 7801, 1);
   private static final int HELLO_LENGTH = 18;

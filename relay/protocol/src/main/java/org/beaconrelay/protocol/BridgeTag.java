@@ -3,8 +3,8 @@ package org.beaconrelay.protocol;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/// What an announce says about bridge processes (docs/protocol.md, section 5.1). A bridge process
-/// draws a random tag, and a broker can ask for it. A tag is a hint for pairing, and proves
+/// The part of an announce that names bridge processes (docs/protocol.md, section 5.1). A bridge
+/// process draws a random tag, and a broker can ask for it. A tag is a hint for pairing, and proves
 /// nothing.
 ///
 /// @param value 0 unless the kind is [Kind#VALUE]
@@ -15,7 +15,7 @@ public record BridgeTag(Kind kind, int value) {
   public static final BridgeTag NONE = new BridgeTag(Kind.NONE, 0);
   public static final BridgeTag LIST = new BridgeTag(Kind.LIST, 0);
 
-  /// What the endpoint wants.
+  /// The endpoint's use of the tag.
   public enum Kind {
     /// A broker takes any bridge.
     NONE,

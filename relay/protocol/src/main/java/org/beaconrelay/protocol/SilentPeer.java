@@ -56,7 +56,7 @@ public final class SilentPeer {
 
   /// Whether the peer has to acknowledge data, or is to get more.
   ///
-  /// @param info what TCP_INFO returns
+  /// @param info the result of TCP_INFO
   public static boolean hasUnanswered(ByteBuffer info) {
     return number(info, UNACKED) != 0 || number(info, UNSENT_BYTES) != 0;
   }
@@ -67,7 +67,7 @@ public final class SilentPeer {
 
   /// Checks a connection on which data waits.
   ///
-  /// @param info what TCP_INFO returns
+  /// @param info the result of TCP_INFO
   public void update(ByteBuffer info) {
     // Without a route, an attempt sends no segment.
     long attemptsNow = number(info, SEGMENTS_OUT) + info.get(RETRANSMITS) + info.get(PROBES);

@@ -265,7 +265,7 @@ class AnnounceCheckTest {
     "3,  4,  0, UNSUPPORTED_VERSION:4 MALFORMED:4",
     "4,  5,  0, MALFORMED:8",
     "5,  6,  0, BAD_ROLE:8",
-    // PROOF. The ignored bit and those of the tag do not change the announce.
+    // PROOF. The ignored bit and the bits of the tag do not change the announce.
     "6,  8,  1, BAD_FLAGS:11 TUNNEL_UNSUPPORTED:1",
     "8,  40, 256, ''",
     "40, 44, 32, ''",

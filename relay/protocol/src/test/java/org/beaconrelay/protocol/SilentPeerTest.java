@@ -13,7 +13,7 @@ final class SilentPeerTest {
 
   private final SilentPeer peer = new SilentPeer(LIMIT_MS);
 
-  /// What the kernel tells: `struct tcp_info` of linux/tcp.h.
+  /// The kernel's answer: `struct tcp_info` of linux/tcp.h.
   private static ByteBuffer info(int unsentBytes, int silentMs, int segmentsOut) {
     return ByteBuffer.allocate(SilentPeer.INFO_BYTES)
         .order(ByteOrder.nativeOrder())

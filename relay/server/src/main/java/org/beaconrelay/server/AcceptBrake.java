@@ -8,9 +8,9 @@ import org.beaconrelay.server.transport.CryptoThreads;
 /// much as to serve them, and they would come again.
 ///
 /// If the limit on pending links is reached because endpoints are slow, or stall on purpose, new
-/// links are still rejected: otherwise they would wait for those.
+/// links are still rejected: otherwise they would wait for the slow endpoints.
 ///
-/// **Thread:** that of one shard.
+/// **Thread:** one shard's.
 final class AcceptBrake {
   /// How long pending endpoints may take for their next message, until they count as slow. When all
   /// reconnect at once, they are busy too. A broker waits as long for an answer before it dials

@@ -14,7 +14,7 @@ import org.beaconrelay.server.link.CaTraffic;
 ///
 /// @param busiest by their bytes per second, and then by their pairs
 /// @param rest the sum of all others
-/// @param restCas how many others there are, without those that a flood of short pairs has
+/// @param restCas how many others there are, without the CAs that a flood of short pairs has
 ///   displaced
 public record CaRanking(List<CaTraffic> busiest, CaTraffic rest, int restCas) {
   /// A shard reads so many accounts in about 0.2 ms.

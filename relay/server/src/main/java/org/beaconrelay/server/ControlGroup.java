@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// The limits of the control group of this process, which a container or a systemd unit sets. Each
-/// is the lowest of the group and of those above it, or [Long#MAX_VALUE] if there is none.
+/// is the lowest of the group and of the groups above it, or [Long#MAX_VALUE] if there is none.
 final class ControlGroup {
   private ControlGroup() {}
 

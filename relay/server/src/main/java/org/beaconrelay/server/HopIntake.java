@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// a waiting link is closed. A flood cannot keep replicas out: at the limit, the oldest connection
 /// is closed.
 ///
-/// **Thread:** that of the shard whose loop accepts.
+/// **Thread:** the thread of the shard whose loop accepts.
 final class HopIntake implements Acceptor.Handler {
   private static final int MAX_OPENINGS = 256;
   private static final long REQUEST_NS = 1_000_000_000L;

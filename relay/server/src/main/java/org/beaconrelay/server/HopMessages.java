@@ -39,7 +39,7 @@ final class HopMessages {
     return ByteBuffer.wrap(message).getLong();
   }
 
-  /// @param proven what the proof in the message has to cover
+  /// @param proven the bytes that the proof in the message has to cover
   static boolean isProven(byte[] message, Ticket ticket, byte[] proven) {
     return ticket.isProven(proven, Arrays.copyOfRange(message, Long.BYTES, LENGTH));
   }

@@ -16,7 +16,7 @@ import org.beaconrelay.server.linux.TcpSockets;
 ///   get smaller (fs.pipe-user-pages-soft); 0 = unlimited
 /// @param privileged whether this process is exempt from the two pipe limits (CAP_SYS_RESOURCE or
 ///   CAP_SYS_ADMIN in the initial user namespace)
-/// @param memoryBytes memory that this process may use: that of the host, or the limit of its
+/// @param memoryBytes memory that this process may use: the host's memory, or the limit of its
 ///   container
 public record HostLimits(
     int openFiles,
@@ -26,7 +26,7 @@ public record HostLimits(
     long memoryBytes) {
   private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
-  /// What a process sees in /proc/self/uid_map if it is in the initial user namespace.
+  /// The content of /proc/self/uid_map for a process in the initial user namespace.
   private static final String ALL_USERS = "0 0 4294967295";
 
   /// Linux's own defaults, for a sandbox that hides /proc/sys.

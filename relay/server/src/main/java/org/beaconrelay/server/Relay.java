@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A running relay.
 ///
-/// **Thread:** any except those of its shards, because calls wait for them.
+/// **Thread:** any except a shard's thread, because calls wait for the shards.
 public final class Relay implements AutoCloseable {
   private static final Duration DRAIN_POLL = Duration.ofMillis(20);
 
@@ -146,7 +146,7 @@ public final class Relay implements AutoCloseable {
   /// Binds all addresses. It accepts no link yet, and does not change the inherited sockets.
   ///
   /// @param inherited descriptors of sockets that listen already, and [share][TcpSockets#share]
-  ///   their ports. Those that the relay uses are removed from the map.
+  ///   their ports. The sockets that the relay uses are removed from the map.
   public void bind(Map<SocketAddress, Integer> inherited) throws RelayStartException {
     Set<SocketAddress> taken = Set.copyOf(inherited.keySet());
     for (InetSocketAddress address : settings.listen().addresses()) {
@@ -242,8 +242,8 @@ public final class Relay implements AutoCloseable {
     return tools.admission().pendingCount();
   }
 
-  /// The number of source addresses that have an account: those with links, and for a second those
-  /// that had some.
+  /// The number of source addresses that have an account. An address keeps its account for a second
+  /// after its last link.
   public int knownSources() {
     return tools.admission().sourceCount();
   }
@@ -307,8 +307,8 @@ public final class Relay implements AutoCloseable {
         : census;
   }
 
-  /// What a [#census] would find, taken from the counters. Its time does not grow with the links,
-  /// and it finds no faults.
+  /// The figures that a [#census] would find, taken from the counters. Its time does not grow with
+  /// the links, and it finds no faults.
   ///
   /// @param atMost how long to wait for each shard
   public Census counts(Duration atMost) throws TimeoutException, InterruptedException {
@@ -437,7 +437,7 @@ public final class Relay implements AutoCloseable {
   /// Applies other networks, limits for each address, and rates. Links of a source that is now
   /// denied are rejected; for its pairs, see [#endDeniedPairs]. Call it before [#close].
   ///
-  /// @param access its other values are those of the start
+  /// @param access its other values are the same as at the start
   /// @param limits the same
   public synchronized void use(AccessSettings access, LimitSettings limits) {
     LimitSettings before = settings.limits();

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Pairs the links of a shard with links at other replicas.
 ///
-/// The replica of the broker connects to that of the bridge. There, the bridge link is paired with
-/// this hop as with a local broker, if it still waits. Meanwhile the broker link is in no table, so
-/// that nothing else is paired with it.
+/// The replica of the broker connects to the replica of the bridge. There, the bridge link is
+/// paired with this hop as with a local broker, if it still waits. Meanwhile the broker link is in
+/// no table, so that nothing else is paired with it.
 ///
 /// **Thread:** shard-confined.
 final class RemotePairing implements RemoteRendezvous.Hops {

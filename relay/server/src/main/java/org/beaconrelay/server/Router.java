@@ -6,7 +6,7 @@ import java.util.function.ToLongFunction;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.rendezvous.KeyedHash;
 
-/// Selects shards: the one that owns an info_hash, and those with little load.
+/// Selects shards: the one that owns an info_hash, and the shards with little load.
 ///
 /// **Thread:** any, after [#init].
 final class Router {

@@ -72,12 +72,12 @@ import org.jspecify.annotations.Nullable;
 /// A link can meet three shards: one for its handshake, the owner of its info_hash, which only
 /// matches, and one with little load for its pair. The [Balancer] can move the pair again.
 ///
-/// **Thread:** that of its loop, except where a method says otherwise.
+/// **Thread:** its loop's, except where a method says otherwise.
 final class Shard implements Acceptor.Handler, LinkOwner {
   private static final Logger LOGGER = System.getLogger(Shard.class.getName());
 
   /// The interval for removing the accounts of source addresses without links, whose token buckets
-  /// are full again after a second, and those of bridge CAs without pairs.
+  /// are full again after a second, and the accounts of bridge CAs without pairs.
   private static final long FORGET_NS = 1_000_000_000L;
 
   private final Router router;
@@ -113,7 +113,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   private boolean isCounting;
   private final AtomicLong countedLinks = new AtomicLong();
 
-  /// Links that were handed over to other shards, less those that were taken over.
+  /// Links that were handed over to other shards, less the links that were taken over.
   private int onTheWay;
 
   private boolean endsToBridges;
@@ -550,7 +550,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     LinkSteps.begin(io, links, Link::drain, onEnd);
   }
 
-  /// Ends the direction from broker to bridge of every pair, also of those that arrive later.
+  /// Ends the direction from broker to bridge of every pair, also of pairs that arrive later.
   void endToBridges(Runnable onEnd) {
     assert isOwnThread();
     endsToBridges = true;
@@ -609,7 +609,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   }
 
   /// Counts the links, pairs and bytes of the shard one by one, and compares them with its
-  /// counters. That takes several steps, but the result is that of one moment.
+  /// counters. That takes several steps, but the result describes one moment.
   void census(CompletableFuture<Census> answer) {
     censusQuestions.add(answer);
     countIfAsked();

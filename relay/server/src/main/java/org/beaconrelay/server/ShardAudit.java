@@ -11,10 +11,10 @@ final class ShardAudit {
   /// The counters of the shard.
   ///
   /// @param phases a copy
-  /// @param links expected open links: accepted or taken over from other shards, less those closed
-  ///   or handed over
-  /// @param onTheWay links handed over to other shards, less those taken over; may be negative
-  /// @param pairs pairs opened, less those closed
+  /// @param links expected open links: accepted or taken over from other shards, less the links
+  ///   closed or handed over
+  /// @param onTheWay links handed over to other shards, less the links taken over; may be negative
+  /// @param pairs pairs opened, less the pairs closed
   /// @param endedBytes see [org.beaconrelay.server.splice.ShardSplices#endedBytes]
   /// @param movedBytes bytes delivered by all pairs
   /// @param cpuNs see [LoopStatus]

@@ -8,8 +8,8 @@ package org.beaconrelay.server;
 ///
 /// @param maxTasks see [HostLimits#readMaxTasks]
 public record TaskLimit(int maxTasks) {
-  /// Those of the JVM, the admin port, the logs and so on. With many cores, the compilers have ten,
-  /// and twice as many during a start.
+  /// The threads of the JVM, the admin port, the logs and so on. With many cores, the compilers
+  /// have ten, and twice as many during a start.
   private static final int FIXED_THREADS = 40;
 
   /// The loop, and a thread for handshakes.

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.beaconrelay.server.replicas.Ticket;
 import org.junit.jupiter.api.Test;
 
-/// What the network between two replicas shows of a pair, in front of its ciphertext.
+/// The bytes in front of a pair's ciphertext, which the network between two replicas can see.
 final class HopMessagesTest {
   private static final Ticket TICKET = new Ticket(1, 0x1122334455667788L, 0x99AABBCCDDEEFF00L);
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Which links are paired (docs/protocol.md, section 5).
+/// Tests which links are paired (docs/protocol.md, section 5).
 @ExtendWith(Seeded.class)
 final class PairingIT {
   private final InfoHash infoHash = InfoHashes.random();

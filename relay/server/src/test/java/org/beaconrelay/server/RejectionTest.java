@@ -84,7 +84,7 @@ final class RejectionTest {
     }
   }
 
-  /// What has still to arrive could come too late for a portion.
+  /// Bytes that have still to arrive could come too late for a portion.
   private static void fillReceiveBuffer(Loopback.Connection connection) throws Exception {
     Syscalls syscalls = new Syscalls();
     // Linux enlarges the buffer for this mark. Unlike SO_RCVBUF, it ignores net.core.rmem_max.

@@ -13,7 +13,7 @@ final class TaskLimitTest {
     }
   }
 
-  /// Those of Podman, of systemd on a small host, and none.
+  /// The limits of Podman, of systemd on a small host, and none.
   @Test
   void usualLimitsCostNoCore() {
     for (int maxTasks : new int[] {2048, 4915, Integer.MAX_VALUE}) {

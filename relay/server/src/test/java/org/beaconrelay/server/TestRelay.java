@@ -69,7 +69,7 @@ final class TestRelay implements AutoCloseable {
     return start(change.andThen(settings -> settings.holdsDeadlines = true));
   }
 
-  /// Lets timeouts strike, also those that have expired already.
+  /// Lets timeouts strike, also the timeouts that have expired already.
   void releaseDeadlines() {
     gate.release();
   }

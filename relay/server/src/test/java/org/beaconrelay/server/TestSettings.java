@@ -19,7 +19,7 @@ import org.beaconrelay.server.settings.TlsIdentity;
 import org.beaconrelay.server.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// Default settings for a relay under test. A test changes those that it is about.
+/// Default settings for a relay under test. A test changes the settings that it is about.
 final class TestSettings {
   @Nullable TlsIdentity outerTls;
   boolean requireProof;

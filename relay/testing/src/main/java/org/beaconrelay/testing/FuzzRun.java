@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /// @param output the output of the process
 /// @param reproducer the input that causes the finding, in hexadecimal digits; otherwise empty
 public record FuzzRun(boolean found, String output, String reproducer) {
-  /// What is fuzzed. The module needs Jazzer among the dependencies of its tests.
+  /// The code to fuzz, with its inputs. The module needs Jazzer among the dependencies of its
+  /// tests.
   ///
   /// @param code has a method `fuzzerTestOneInput(byte[])` that throws on a defect
   /// @param seeds the initial corpus, mostly valid messages

@@ -18,7 +18,7 @@ public final class Patience {
   private Patience() {}
 
   /// Waits until a change gives a file other times than the last change did. Before Linux 6.13,
-  /// those times advance only with the tick of the kernel.
+  /// file times advance only with the tick of the kernel.
   public static void untilFileTimesAdvance() {
     long startNs = System.nanoTime();
     until(Duration.ofMinutes(1), "a tick", () -> System.nanoTime() - startNs > TWO_TICKS.toNanos());

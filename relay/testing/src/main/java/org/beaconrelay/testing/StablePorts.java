@@ -70,7 +70,7 @@ public final class StablePorts {
     }
   }
 
-  /// All ports in random order, but those that Linux can select last.
+  /// All ports in random order, except that the ports which Linux can select come last.
   private static List<Integer> listCandidates() {
     String[] range;
     try {

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
 
-/// What an earlier message has left in a reused buffer. A parser that reads past the end of its
-/// message gets a different result with each filling.
+/// The bytes that an earlier message has left in a reused buffer. A parser that reads past the end
+/// of its message gets a different result with each filling.
 public enum StaleBytes {
   /// Valid in most numbers, and invalid in a name.
   ZEROS(0),

@@ -303,7 +303,7 @@ class ProtocolDocTest {
             "proof-signature-in-tls"));
 
     assertThat(page.hexNames())
-        .filteredOn(name -> !name.matches("(tunnel|enrolment)-.*")) // the endpoint tests those
+        .filteredOn(name -> !name.matches("(tunnel|enrolment)-.*")) // the endpoint tests them
         .containsExactlyInAnyOrderElementsOf(checked);
   }
 

@@ -9,7 +9,7 @@ import java.util.Arrays;
 /// time in proportion to their number. So a registration in front of a long run stays in the table,
 /// cancelled, until its descriptor is used again.
 ///
-/// **Thread:** that of the loop.
+/// **Thread:** the loop's.
 public final class EpollTable {
   /// A run is long if so many words of 64 descriptors follow without a gap.
   private static final int LONG_RUN_WORDS = 4;

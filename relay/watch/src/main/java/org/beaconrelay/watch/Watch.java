@@ -2,7 +2,7 @@ package org.beaconrelay.watch;
 
 /// A descriptor that an event loop watches.
 ///
-/// **Thread:** that of the loop. **Owns:** the descriptor, until [#close] or [#release].
+/// **Thread:** the loop's. **Owns:** the descriptor, until [#close] or [#release].
 public interface Watch {
   /// Changes the events that are reported.
   ///

@@ -14,7 +14,7 @@ import org.beaconrelay.server.settings.RelaySettings;
 /// The configuration of a relay with one event loop on loopback, and without limits for one
 /// address.
 ///
-/// @param trust what its endpoints need for the outer TLS
+/// @param trust the trust settings of its endpoints for the outer TLS
 public record BenchRelay(RelaySettings settings, RelayTrust trust) {
   /// @param hasTls whether links have outer TLS and prove their role, as by default
   /// @param transport a value of `--transport`

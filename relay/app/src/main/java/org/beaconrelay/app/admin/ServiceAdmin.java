@@ -67,7 +67,7 @@ public abstract class ServiceAdmin {
 
   /// Call it only before the start.
   ///
-  /// @param orders by what it can sort
+  /// @param orders the orders in which it can sort
   final void add(String path, List<Order> orders, Listing listing) {
     pages.put(
         path,

@@ -153,7 +153,7 @@ final class AccessLines implements LineFormat<AccessEvent> {
     return text;
   }
 
-  // ---- what is missing
+  // ---- summaries of missing lines
 
   @Override
   public boolean summarizes(AccessEvent event) {

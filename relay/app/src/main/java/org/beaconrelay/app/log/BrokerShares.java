@@ -181,7 +181,7 @@ final class BrokerShares {
   /// Begins another interval if this one is over, or the clock has gone back.
   ///
   /// @param nowMs [Long#MAX_VALUE] at the end
-  /// @return what was left out in it
+  /// @return the counts of the lines that were left out in the ended interval
   synchronized List<Omitted> takeDue(long nowMs) {
     if (nowMs >= intervalBegunMs && nowMs - intervalBegunMs < INTERVAL_MS) {
       return List.of();

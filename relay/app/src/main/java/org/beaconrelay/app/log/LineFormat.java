@@ -5,7 +5,7 @@ import java.util.List;
 /// The format of a log. It turns records into lines of ASCII, each of at most
 /// [LinkLines#MAX_BYTES].
 ///
-/// **Thread:** that of the [LogWriter], except for [#held].
+/// **Thread:** the [LogWriter]'s, except for [#held].
 interface LineFormat<R> {
   /// A line about several records.
   ///

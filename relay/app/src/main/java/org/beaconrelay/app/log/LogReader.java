@@ -32,7 +32,7 @@ public final class LogReader {
     this.records = records;
   }
 
-  /// What a file contains.
+  /// A summary of one file.
   ///
   /// @param start no record is older than this; null if unknown because the file has no record
   /// @param oldest time of the oldest record; null if there is none

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The task of a [RecordLog]'s thread. It takes records from the queue, and writes their lines.
 ///
-/// **Thread:** that of [#run]; [#written] and [#stop] on any. **Owns:** the target.
+/// **Thread:** the caller of [#run]; [#written] and [#stop] on any. **Owns:** the target.
 final class LogWriter<R> implements Runnable {
   /// PIPE_BUF, see pipe(7): writes up to this size to a pipe are atomic.
   static final int BATCH_BYTES = 4096;

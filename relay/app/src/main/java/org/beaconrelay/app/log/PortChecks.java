@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** one at a time, except [#held].
 final class PortChecks {
-  /// More sources, such as those of a scan, are not summarized.
+  /// More sources, as in a scan, are not summarized.
   static final int MAX_SOURCES = 1_024;
 
   private static final Duration MAX_PERIOD = Duration.ofHours(1);
@@ -101,7 +101,7 @@ final class PortChecks {
     return held.get();
   }
 
-  /// Removes the summaries of other periods than that of a time.
+  /// Removes the summaries of all periods but the one that contains `nowMs`.
   List<Summary> takeDue(long nowMs) {
     long period = nowMs / periodMs;
     List<Summary> taken = new ArrayList<>();

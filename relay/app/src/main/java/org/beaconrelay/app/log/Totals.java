@@ -43,7 +43,7 @@ public record Totals(
   private static final String BYTES_TO_BRIDGES = "bytes_to_bridges";
   private static final String TEAM_BYTES = "team_bytes";
 
-  /// @param linksClosed also those whose record was dropped
+  /// @param linksClosed also the links whose record was dropped
   public record Counts(long linksClosed, long bytesToBrokers, long bytesToBridges) {}
 
   /// The line, with its end. It is UTF-8, because a name in escapes can be too long for a line.
@@ -67,7 +67,7 @@ public record Totals(
   }
 
   /// @param fields from [JsonLine]
-  /// @return null if they are not those of such a line
+  /// @return null if the fields do not form such a line
   public static @Nullable Totals parse(Map<String, String> fields) {
     String run = fields.get(RUN);
     if (run == null) {

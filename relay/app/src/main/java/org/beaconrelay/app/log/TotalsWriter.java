@@ -23,7 +23,7 @@ import org.beaconrelay.server.teams.DeliveredBytes;
 ///
 /// A line that cannot be written is not lost: the next one covers its period too.
 ///
-/// **Thread:** that of the [LogWriter]; [#onClosed] and [#onReplaced] on any.
+/// **Thread:** the [LogWriter]'s; [#onClosed] and [#onReplaced] on any.
 final class TotalsWriter {
   private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
@@ -35,7 +35,7 @@ final class TotalsWriter {
   /// Limits the memory while nothing can be written. Further days become one period.
   static final int MAX_UNWRITTEN_DAYS = 7;
 
-  /// What has happened in a time, as far as it is not written yet.
+  /// The counts of a period that are not written yet.
   private static final class Period {
     private final NavigableMap<String, Bytes> teams = new TreeMap<>();
     private Bytes unnamed = Bytes.NONE;
@@ -66,7 +66,7 @@ final class TotalsWriter {
 
   /// Whether this process has written its start line; the line for the end of a day is none. The
   /// start line is newer than all lines of the previous process, so a report notices when the
-  /// retention has removed those.
+  /// retention has removed these lines.
   private boolean hasBegun;
 
   private volatile long replacedMs;
@@ -162,7 +162,8 @@ final class TotalsWriter {
     current = new Period(closedMs + 1);
   }
 
-  /// Writes as many lines as the teams need. After a failure, the period has those that are left.
+  /// Writes as many lines as the teams need. After a failure, the period has the teams that are
+  /// left.
   ///
   /// Only the first line may begin a day, and only the final one may end it. Otherwise a log that
   /// is cut between two of these lines would seem to cover that day.

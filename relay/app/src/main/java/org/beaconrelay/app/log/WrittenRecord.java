@@ -23,7 +23,7 @@ final class WrittenRecord {
     return closed(JsonLine.parse(line));
   }
 
-  /// Returns the time of a record; null if the fields are not those of a record.
+  /// Returns the time of a record; null if the fields do not form a record.
   static @Nullable Instant closed(Map<String, String> fields) {
     boolean isAccess =
         fields.containsKey(AccessLines.EVENT) && fields.containsKey(AccessLines.BRIDGE);

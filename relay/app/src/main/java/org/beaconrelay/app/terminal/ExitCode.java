@@ -1,6 +1,6 @@
 package org.beaconrelay.app.terminal;
 
-/// The exit codes of all commands; the numbers are those of sysexits.h.
+/// The exit codes of all commands; the numbers come from sysexits.h.
 public final class ExitCode {
   public static final int OK = 0;
   public static final int FAILURE = 1;

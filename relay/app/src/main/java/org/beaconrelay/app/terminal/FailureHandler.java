@@ -5,8 +5,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.beaconrelay.base.threads.Failures;
 
-/// The handler of uncaught exceptions and of those that [Failures] reports. It logs them, and ends
-/// a service that cannot go on.
+/// The handler of uncaught exceptions and of the exceptions that [Failures] reports. It logs them,
+/// and ends a service that cannot go on.
 ///
 /// **Thread:** any.
 final class FailureHandler implements Thread.UncaughtExceptionHandler {

@@ -11,7 +11,7 @@ public enum LogLevel {
   final String prefix;
 
   /// @param priority its number in syslog(3)
-  /// @param prefix what a message of this level begins with
+  /// @param prefix the start of a message of this level
   LogLevel(int priority, String prefix) {
     this.priority = priority;
     this.prefix = prefix;

@@ -5,7 +5,7 @@ import picocli.CommandLine.ParseResult;
 
 /// One of the commands behind `beacon`.
 public interface Subcommand {
-  /// Its name, options, and help. By default, those of its picocli annotations.
+  /// Its name, options, and help. By default, they come from its picocli annotations.
   default CommandSpec spec() {
     return CommandSpec.forAnnotatedObject(this);
   }

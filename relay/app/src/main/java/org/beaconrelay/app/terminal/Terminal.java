@@ -26,8 +26,8 @@ import org.beaconrelay.base.text.SecretText;
 ///
 /// @param environment the environment variables
 /// @param colour whether `out` is a terminal that shows colours
-/// @param outStamp what is added to the lines of [#announce]
-/// @param errStamp what is added to messages
+/// @param outStamp the stamp that is added to the lines of [#announce]
+/// @param errStamp the stamp that is added to messages
 /// @param logLevel the least severe level of messages that are printed; a reload changes it
 public record Terminal(
     Map<String, String> environment,

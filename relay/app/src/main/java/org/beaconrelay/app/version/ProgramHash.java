@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// One SHA-256 for all code of a package: that of the lines which sha256sum(1) prints for its
+/// One SHA-256 for all code of a package: the hash of the lines which sha256sum(1) prints for its
 /// files, in the order of their names. So anyone can compute it without running Beacon.
 final class ProgramHash {
   private static final String RUNTIME = "runtime";

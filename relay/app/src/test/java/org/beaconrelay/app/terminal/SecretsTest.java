@@ -102,7 +102,7 @@ final class SecretsTest {
     for (OptionSet options : List.of(RelayOptions.ALL, BridgeOptions.ALL, BrokerOptions.ALL)) {
       for (Option<?> option : options.all()) {
         if (option.type().label().matches(".*(FILE|DIR)") && !value.contains("://")) {
-          continue; // it can be a path, and messages name those
+          continue; // it can be a path, and messages name paths
         }
         try {
           option.type().parse(value);

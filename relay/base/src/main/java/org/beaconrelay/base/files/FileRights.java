@@ -13,7 +13,7 @@ public final class FileRights {
   private static final String DENIED = "permission denied";
   private static final String SERVICE = "the service";
 
-  /// What Java calls a user that has no name.
+  /// Java's placeholder for a user that has no name.
   private static final String UNNAMED = "?";
 
   /// Where [OwnerRights] has a directory, while root uses it with the rights of its owner.

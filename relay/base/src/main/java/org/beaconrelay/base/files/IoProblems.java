@@ -16,8 +16,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 
-/// Error messages for I/O errors. Those of the JDK are often missing, or just the name of the file
-/// or host.
+/// Error messages for I/O errors. The JDK's messages are often missing, or just the name of the
+/// file or host.
 public final class IoProblems {
   private IoProblems() {}
 

@@ -11,7 +11,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The system calls that change the user of one thread, and those that hold a file.
+/// The system calls that change the user of one thread, and the calls that hold a file.
 ///
 /// They are made directly, because the C library's `setresuid` and `setgroups` change all threads
 /// of the process (nptl(7)).

@@ -13,7 +13,7 @@ record ThreadIds(int uid, int gid, List<Integer> groups) {
   static final int ROOT = 0;
 
   /// The group `nogroup`. The owner of a directory needs no group there, and a thread that acts as
-  /// that user must not keep those of root.
+  /// that user must not keep root's groups.
   private static final int NO_GROUP = 65_534;
 
   /// A user without groups.
@@ -21,7 +21,7 @@ record ThreadIds(int uid, int gid, List<Integer> groups) {
     return new ThreadIds(uid, NO_GROUP, List.of());
   }
 
-  /// Those of the calling thread, which is not a virtual one.
+  /// The ids of the calling thread, which is not a virtual one.
   static ThreadIds current() throws IOException {
     List<String> status = Files.readAllLines(Path.of("/proc/thread-self/status"));
     return new ThreadIds(

@@ -58,7 +58,7 @@ public final class HostNames {
     CACHE.reportTo(log);
   }
 
-  /// Which lookups fail or are slow; empty if none is.
+  /// Describes the lookups that fail or are slow; empty if none is.
   public static String problem() {
     return CACHE.problem();
   }

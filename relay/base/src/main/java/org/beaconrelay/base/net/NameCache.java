@@ -201,7 +201,7 @@ final class NameCache {
     }
   }
 
-  /// Which lookups fail or are slow; empty if none is.
+  /// Describes the lookups that fail or are slow; empty if none is.
   synchronized String problem() {
     List<String> failing =
         names.values().stream().filter(this::isInTrouble).map(NameCache::describe).toList();

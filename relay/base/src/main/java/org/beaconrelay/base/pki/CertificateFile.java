@@ -67,8 +67,8 @@ public final class CertificateFile {
 
   /// Reads the certificates of CAs, in any order.
   ///
-  /// Java refuses some certificates that OpenSSL takes, such as those with an explicit curve. One
-  /// of them must not cost a bundle all the others.
+  /// Java refuses some certificates that OpenSSL takes, such as a certificate with an explicit
+  /// curve. One of them must not cost a bundle all the others.
   ///
   /// @param warnings gets a line for each certificate that is skipped
   /// @return at least one

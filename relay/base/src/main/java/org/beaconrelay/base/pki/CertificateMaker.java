@@ -48,7 +48,7 @@ final class CertificateMaker {
 
   /// Adds the extensions of one kind of certificate.
   interface Extensions {
-    /// @param key that of the certificate
+    /// @param key the certificate's public key
     void addTo(X509v3CertificateBuilder builder, PublicKey key)
         throws IOException, GeneralSecurityException;
   }

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 final class PemComments {
   static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) [A-Z0-9 .]{1,64}-----");
 
-  /// What editors, YAML and jq put in front of a block: indentation, a byte order mark, quotes.
+  /// The characters that editors, YAML and jq put in front of a block: indentation, a byte order
+  /// mark, quotes.
   private static final String FILLER = "[\\p{Z}\\p{Cc}\\p{Cf}\"',\\[]*+";
 
   private static final Pattern NO_TEXT = Pattern.compile(FILLER);
@@ -64,7 +65,7 @@ final class PemComments {
     return rest.toString();
   }
 
-  /// @param before what stands between a BEGIN and the last boundary, or the start of its line
+  /// @param before the text between a BEGIN and the last boundary, or the start of its line
   private static boolean hasText(String before) {
     int escapedLineEnd = before.lastIndexOf("\\n"); // as in JSON
     String sameLine = escapedLineEnd < 0 ? before : before.substring(escapedLineEnd + 2);

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any.
 public final class Validity {
   /// The lifetime of a CA. A new CA has a new info_hash, and all endpoints need a new
-  /// configuration. It is also that of a relay's own certificate, so longer than any process runs.
+  /// configuration. It is also the lifetime of a relay's own certificate, so longer than any
+  /// process runs.
   public static final Duration AUTHORITY = Duration.ofDays(3650);
 
   /// The default lifetime of issued certificates, long enough for renewal by hand.

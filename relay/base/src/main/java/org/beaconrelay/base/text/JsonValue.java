@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// JSON that was read. What is missing counts as `null`, and a value of another kind as empty. A
+/// JSON that was read. A missing value counts as `null`, and a value of another kind as empty. A
 /// name must not occur twice in an object, because other readers could take the other value.
 ///
 /// Jackson's own tree is part of databind, which slows a start by 4 to 12 %.
@@ -103,7 +103,7 @@ public record JsonValue(
     return elements.stream().map(JsonValue::text).toList();
   }
 
-  /// The texts of its fields, without those that are `null`.
+  /// The texts of its fields, without the fields that are `null`.
   public Map<String, String> fieldTexts() {
     Map<String, String> texts = new LinkedHashMap<>();
     fields.forEach(

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 
 /// The decoder for text files, which must be UTF-8.
 public final class TextEncoding {
-  /// What [#decode] returns for other bytes. No hash, token or Base64 has this character, so they
-  /// pass only in a comment, such as the name of a CA in an old bundle.
+  /// The character that [#decode] returns for other bytes. No hash, token or Base64 has this
+  /// character, so they pass only in a comment, such as the name of a CA in an old bundle.
   public static final char UNKNOWN = '\uFFFD';
 
   private TextEncoding() {}

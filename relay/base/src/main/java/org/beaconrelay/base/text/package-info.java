@@ -1,4 +1,4 @@
-/// Text from and for people: what they have typed, and what is safe to show them.
+/// Text from and for people: cleans their input, and makes foreign text safe to show.
 @NullMarked
 package org.beaconrelay.base.text;
 

@@ -46,7 +46,7 @@ public final class Change implements AutoCloseable {
 
   /// Runs each [FollowUp]. Call it after [#commit].
   ///
-  /// @return what is left undone
+  /// @return a message for each follow-up that has failed
   public List<String> followUp() {
     List<String> undone = new ArrayList<>();
     for (FollowUp work : followUps) {

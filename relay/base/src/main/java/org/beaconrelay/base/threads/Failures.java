@@ -51,7 +51,7 @@ public final class Failures {
     thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
   }
 
-  /// For a step whose caller also gets the failure, but only expects those of I/O.
+  /// For a step whose caller also gets the failure, but only expects failures of I/O.
   public static void reportIfUnchecked(Throwable failure) {
     if (failure instanceof RuntimeException || failure instanceof Error) {
       report(failure);

@@ -49,8 +49,8 @@ public final class Admission {
     this.limits = limits;
   }
 
-  /// Applies other limits to the links that come from now on. Those that are open count for them,
-  /// because links are counted also while a limit is off.
+  /// Applies other limits to the links that come from now on. Open links count against the new
+  /// limits, because links are counted also while a limit is off.
   public synchronized void use(SourceLimits next, long nowNs) {
     if (next.maxLinks() < limits.maxLinks()) {
       loweredNs = nowNs;

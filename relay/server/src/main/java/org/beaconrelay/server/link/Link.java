@@ -18,11 +18,11 @@ import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
-/// One endpoint's TCP connection to the relay, from accept to close. What it does at the moment is
-/// its [Phase].
+/// One endpoint's TCP connection to the relay, from accept to close. Its [Phase] holds its current
+/// state.
 ///
 /// **Thread:** confined to one shard at a time: one for its handshake, then the one that matches
-/// links of its info_hash, then those on which its pair runs. **Owns:** its socket.
+/// links of its info_hash, then the shards on which its pair runs. **Owns:** its socket.
 public final class Link extends LimitedLink implements ReadyListener {
   /// The events that are always reported, whatever the link waits for.
   private static final int ALWAYS = Readiness.END_OF_STREAM | Readiness.EDGE_TRIGGERED;
@@ -110,7 +110,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     return phase == null ? "close" : phase.getClass().getSimpleName();
   }
 
-  /// What the link does now, or null if it is closed.
+  /// Null if the link is closed.
   @Nullable Phase phase() {
     return phase;
   }
@@ -210,7 +210,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     close(reason);
   }
 
-  /// Closes the link. What was sent before is still delivered, followed by a FIN.
+  /// Closes the link. Bytes that were sent before are still delivered, followed by a FIN.
   public void close(CloseReason reason) {
     Phase last = phase;
     if (last == null) {
@@ -283,7 +283,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     }
   }
 
-  // ---- what phases use
+  // ---- operations for the phases
 
   int fd() {
     return fd;
@@ -377,7 +377,8 @@ public final class Link extends LimitedLink implements ReadyListener {
     proxiedDestination = destination;
   }
 
-  /// The address that the endpoint dialled: the relay's, or that of the proxy in front of it.
+  /// The address that the endpoint dialled: the relay's, or the address of the proxy in front of
+  /// it.
   private InetSocketAddress destination() {
     return (proxiedDestination == null ? syscalls().localAddress(fd) : proxiedDestination).unpack();
   }

@@ -23,7 +23,7 @@ public interface LinkOwner {
 
   /// A link no longer waits: forget it.
   ///
-  /// @param offer what other replicas know of it, or null
+  /// @param offer the offer that has told other replicas of the link, or null
   void onWaitEnded(WaitingLink place, @Nullable Offer offer);
 
   void onClosed(Link link, CloseReason reason);

@@ -9,7 +9,7 @@ import org.beaconrelay.server.splice.Flow;
 public final class LinkTally {
   public final PhaseCounts phases = new PhaseCounts();
 
-  /// Of the waiting links, those that a counterpart can find.
+  /// The waiting links that a counterpart can find.
   public int places;
 
   /// Pairs with at least one of these links.

@@ -101,7 +101,7 @@ public final class OpeningTools {
 
   // ---- proof
 
-  /// What the link has to prove, or null if the relay demands no proof.
+  /// The challenge that the link has to answer, or null if the relay demands no proof.
   @Nullable Challenge newChallenge(Link link, Announce announce) {
     return verifier == null ? null : new Challenge(link, announce, nonces, verifier, crypto, loop);
   }

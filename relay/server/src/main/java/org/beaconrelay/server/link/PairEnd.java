@@ -15,7 +15,7 @@ public interface PairEnd extends SpliceEnd {
   /// Comes to another shard. Call it on that one's thread.
   void join(LinkTools shard);
 
-  /// Closes the socket: what was sent before is still delivered.
+  /// Closes the socket. Bytes that were sent before are still delivered.
   void close(CloseReason reason);
 
   /// Closes the socket with a reset.

@@ -13,7 +13,7 @@ public final class PhaseCounts {
   /// Links that wait for a counterpart.
   public int waiting;
 
-  /// Of the waiting links, those of brokers.
+  /// The waiting links of brokers.
   public int waitingBrokers;
 
   /// Links that are an end of a pair.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 ///
-/// @param settings those of the start
+/// @param settings the settings at the start
 /// @param observer receives the records of closed links; if null, none are created
 /// @param sourceHash hashes source addresses for `admission`
 /// @param proofVerifier verifies what links have to prove; null if they have to prove nothing

@@ -76,7 +76,7 @@ final class SilenceWatch {
     return peer != null && peer.isDead();
   }
 
-  /// @return what to keep of the end, or null if no bytes wait for it
+  /// @return the state to keep for the end's next check, or null if no bytes wait for it
   private @Nullable SilentPeer check(Syscalls syscalls, PairEnd end, @Nullable SilentPeer known) {
     ByteBuffer info = syscalls.rawTcpInfo(end.fd(), SilentPeer.INFO_BYTES);
     if (info == null || !SilentPeer.hasUnanswered(info)) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// **Early data** is what a link sends before it is paired (docs/protocol.md, section 3; decision
 /// 25). It stays in the socket, and is limited in size.
 public final class Waiting implements Phase, Waiter {
-  /// What a link may send behind its announce before it is paired.
+  /// The bytes that a link may send behind its announce before it is paired.
   public static final int MAX_EARLY_BYTES = 16 << 10;
 
   /// Kernel memory for received bytes of a link that is not paired: room for [#MAX_EARLY_BYTES] and

@@ -49,7 +49,7 @@ public final class DescriptorSocket implements AutoCloseable {
   private static final int FLAGS = 48;
   private static final int CONTROL_HEADER_BYTES = 16;
 
-  /// What a message has brought.
+  /// A received message.
   ///
   /// @param descriptors owned by the receiver
   public record Message(String text, List<Integer> descriptors) {}

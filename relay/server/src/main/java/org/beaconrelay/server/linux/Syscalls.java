@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// System calls on the descriptors of links and pipes.
 ///
-/// Every call returns the kernel's result, or `-errno`. None throws or blocks, and those that move
-/// relayed bytes create no object of their own (docs/decisions/0012).
+/// Every call returns the kernel's result, or `-errno`. None throws or blocks, and the calls that
+/// move relayed bytes create no object of their own (docs/decisions/0012).
 ///
 /// **Thread:** confined to one at a time, because calls share scratch memory.
 public final class Syscalls {
@@ -188,7 +188,7 @@ public final class Syscalls {
   }
 
   /// Gives a socket the usual receive buffer, and lets the kernel size it again. Linux 6.1 never
-  /// enlarges a buffer that is smaller than one segment, as those of loopback are.
+  /// enlarges a buffer that is smaller than one segment, and the segments of loopback are large.
   public int freeReceiveBuffer(int socketFd) {
     int result = fixReceiveBuffer(socketFd, USUAL_RECEIVE_BYTES);
     return result < 0 ? result : unlockBuffers(socketFd);

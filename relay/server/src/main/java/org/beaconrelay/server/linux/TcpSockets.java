@@ -10,7 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.beaconrelay.watch.Readiness;
 
-/// Opens the TCP sockets of a relay: those that listen, and connections to other replicas.
+/// Opens the TCP sockets of a relay: listening sockets, and connections to other replicas.
 ///
 /// The options of all links are set on the listening socket. On Linux accepted sockets inherit
 /// them, which saves six system calls per link. In gVisor they do not, so [#accept] checks that.

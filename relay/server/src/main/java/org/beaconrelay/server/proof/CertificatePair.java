@@ -66,7 +66,7 @@ final class CertificatePair {
     }
   }
 
-  // ---- parsing, by stricter rules than those of the JDK
+  // ---- parsing, by stricter rules than the JDK's
 
   private X509Certificate parseCa(byte[] der) throws GeneralSecurityException {
     X509Certificate parsed = lastCa.get();

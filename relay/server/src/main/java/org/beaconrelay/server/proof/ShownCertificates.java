@@ -22,7 +22,7 @@ public final class ShownCertificates {
     return new ShownCertificates(proof.ca(), proof.leaf());
   }
 
-  /// The certificates of a TLS client that has shown its own and that of the bridge CA.
+  /// The certificates of a TLS client that has shown its own certificate and the bridge CA's.
   ///
   /// @param chain the client's own certificate first
   /// @return null if it has shown others, or none

@@ -72,8 +72,8 @@ final class WaitingTable {
     linkCount--;
   }
 
-  /// Adds the tags of the links with the info_hash of `link`, those of newer links first, until
-  /// there are enough for a [BridgeList].
+  /// Adds the tags of the links with the info_hash of `link`, newer links first, until there are
+  /// enough for a [BridgeList].
   void collectTags(WaitingLink link, Set<Integer> tags) {
     WaitingLink first = newest(link);
     for (WaitingLink each = first;

@@ -9,7 +9,7 @@ import org.beaconrelay.server.rendezvous.WaitingLink;
 
 /// A bridge link that waits at another replica.
 ///
-/// **Thread:** that of the shard that pairs links of its info_hash.
+/// **Thread:** the thread of the shard that pairs links of its info_hash.
 public final class RemoteBridge implements RemoteWaiter {
   private final Replica replica;
   private final Ticket ticket;

@@ -1,4 +1,4 @@
-/// What replicas tell each other about the bridge links that wait at them.
+/// The offers that replicas exchange about the bridge links that wait at them.
 ///
 /// May use: `rendezvous`, `protocol`.
 @NullMarked

@@ -10,7 +10,7 @@ import org.beaconrelay.protocol.InfoHash;
 public interface AllowedHashes {
   /// The info_hashes that a relay holds at one moment.
   ///
-  /// @param removed those that have left the list, but [may stay][#mayStay] for a while
+  /// @param removed the info_hashes that have left the list, but [may stay][#mayStay] for a while
   record Known(Set<InfoHash> listed, Set<InfoHash> removed) {}
 
   /// Whether links may announce this info_hash now.
@@ -28,8 +28,8 @@ public interface AllowedHashes {
     return contains(infoHash);
   }
 
-  /// The fields of those that have any, equal for all of one name. The relay reads them at its
-  /// start, and in `Relay.useTeams`.
+  /// The fields of the info_hashes that have any, equal for all of one name. The relay reads them
+  /// at its start, and in `Relay.useTeams`.
   default Map<InfoHash, TeamSettings> teams() {
     return Map.of();
   }

@@ -2,8 +2,8 @@ package org.beaconrelay.server.settings;
 
 import org.jspecify.annotations.Nullable;
 
-/// The fields of a team in the list of info_hashes. Those with the same name are one team, and one
-/// without a name is a team of its own.
+/// The fields of a team in the list of info_hashes. Entries with the same name are one team, and an
+/// entry without a name is a team of its own.
 ///
 /// @param bytesPerSecond of all its pairs together, in each direction; 0 = unlimited
 /// @param maxLinks its waiting and paired links; 0 = unlimited

@@ -10,7 +10,7 @@ package org.beaconrelay.server.splice;
 /// | SHUT | the FIN was passed on; terminal | |
 /// | FAILED | an error occurred; terminal | |
 ///
-/// What [#next] returns:
+/// [#next] returns these steps:
 ///
 /// | state | pipe | condition | step |
 /// |---|---|---|---|
@@ -94,8 +94,8 @@ public final class Flow {
     }
   }
 
-  /// Ends the flow as if the source had ended. What the source has sent and the pipe does not hold
-  /// is not delivered.
+  /// Ends the flow as if the source had ended. Bytes from the source that are not yet in the pipe
+  /// are not delivered.
   public void endSource() {
     if (state == State.OPEN) {
       state = State.FLUSHING;

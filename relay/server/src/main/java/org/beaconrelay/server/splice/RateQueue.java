@@ -3,7 +3,7 @@ package org.beaconrelay.server.splice;
 import org.beaconrelay.server.rates.Throttle;
 
 /// The flows of a shard that wait for their [Throttle]. One timer serves them all: at each tick,
-/// every flow asks again, first those that have waited longest.
+/// every flow asks again, the longest waiting first.
 ///
 /// **Thread:** data plane, shard-confined.
 public final class RateQueue {

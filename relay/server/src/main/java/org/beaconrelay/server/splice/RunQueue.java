@@ -1,7 +1,7 @@
 package org.beaconrelay.server.splice;
 
 /// The pumps that can continue, but must yield to others first; and the budget of a round, which is
-/// what a shard moves before it polls its descriptors again.
+/// the bytes that a shard moves before it polls its descriptors again.
 ///
 /// All pumps share the budget of a round. So however many bulk flows there are, a new message waits
 /// for about one round, plus [#MIN_FILL_BYTES] of every flow that is ready. Queued pumps get about
@@ -12,7 +12,7 @@ public final class RunQueue {
   /// About half a millisecond of work, which is many times the cost of a poll.
   static final int ROUND_BYTES = 1 << 20;
 
-  /// What a pump may move even when the budget is spent: it may be a message.
+  /// The bytes that a pump may move even when the budget is spent: they may be a message.
   static final int MIN_FILL_BYTES = 64 << 10;
 
   /// Moving so many bytes in bulk takes about as long as one message.
@@ -67,7 +67,7 @@ public final class RunQueue {
   }
 
   /// Begins a round: resumes the pumps that are queued now while the budget lasts. The others, and
-  /// those that queue again, have to wait for the next round.
+  /// the pumps that queue again, have to wait for the next round.
   ///
   /// @param nowNs the clock
   public void run(long nowNs) {

@@ -119,8 +119,8 @@ public final class ShardSplices {
     return openPairs;
   }
 
-  /// Bytes delivered by pairs that have ended or left, less those that open pairs have delivered on
-  /// other shards.
+  /// Bytes delivered by pairs that have ended or left, less the bytes that open pairs have
+  /// delivered on other shards.
   public long endedBytes() {
     return endedBytes;
   }

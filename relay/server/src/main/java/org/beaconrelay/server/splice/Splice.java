@@ -78,14 +78,14 @@ public final class Splice {
 
   /// Applies byte rates, at any time. Without this call there are none.
   ///
-  /// @param team what it divides with other pairs, or null
+  /// @param team the shares that it divides with other pairs, or null
   /// @param bytesPerSecond of each of its flows, 0 = unlimited
   public void limit(@Nullable Shares team, long bytesPerSecond, long nowNs) {
     toBroker.limit(team == null ? null : team.toBroker(), bytesPerSecond, nowNs);
     toBridge.limit(team == null ? null : team.toBridge(), bytesPerSecond, nowNs);
   }
 
-  /// Starts to move bytes, first those that wait in the kernel. Also after [#moveTo].
+  /// Starts to move bytes, first the bytes that wait in the kernel. Also after [#moveTo].
   public void start(long nowNs) {
     run(nowNs);
   }

@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Estimates the work of a shard in an interval, and finds the splices that cause it.
 ///
-/// Work is counted in bytes: those that were moved, and [RunQueue#FILL_COST_BYTES] for each time.
-/// Unlike processor time, that needs no system call, and does not depend on what else the host
-/// runs.
+/// Work is counted in bytes: the bytes that were moved, and [RunQueue#FILL_COST_BYTES] for each
+/// time. Unlike processor time, that needs no system call, and does not depend on what else the
+/// host runs.
 ///
 /// At each [#SAMPLE_BYTES] of work, it notes the splice that runs. So the busiest ones are among
 /// the samples, and nothing has to look at idle ones.
 ///
 /// **Thread:** data plane, shard-confined.
 public final class WorkMeter {
-  /// About what one processor does in a second.
+  /// About the work of one processor in a second.
   public static final long BYTES_PER_CORE_SECOND = 2L << 30;
 
   public static final int SAMPLES = 16;

@@ -40,7 +40,7 @@ public final class Teams {
   /// The teams whose names have left the list, until no pair counts for them any more.
   private final List<Map.Entry<String, Team>> leaving = new ArrayList<>();
 
-  /// What those had delivered, until the log takes it.
+  /// The bytes that such teams had delivered, until the log takes them.
   private Map<String, Bytes> untaken = new HashMap<>();
 
   /// @param isLogged whether somebody will call [#takeDeliveredBytes]
@@ -148,7 +148,7 @@ public final class Teams {
     }
   }
 
-  /// What the pairs of a team divide, or null if they have no common limit.
+  /// The shares that the pairs of a team divide, or null if they have no common limit.
   public @Nullable Shares sharesOf(Team team, long nowNs) {
     return team == nobody ? null : team.shares(() -> total, nowNs);
   }

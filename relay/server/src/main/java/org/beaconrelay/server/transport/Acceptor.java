@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// If there is no room, it pauses, and new links wait in the kernel's backlog. It accepts in small
 /// batches, so that a burst of new links cannot delay the open ones.
 ///
-/// **Thread:** that of its loop. **Owns:** the listening socket and a timer.
+/// **Thread:** its loop's. **Owns:** the listening socket and a timer.
 public final class Acceptor implements ReadyListener {
   /// Receives the accepted links.
   public interface Handler {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Netty's own timers allocate memory, and with io_uring they cost one more system call per wake-up
 /// (see [SleepingLoops]).
 ///
-/// **Thread:** that of the loop, except the constructor. **Owns:** a descriptor.
+/// **Thread:** the loop's, except the constructor. **Owns:** a descriptor.
 public final class Alarm implements ReadyListener {
   /// Short, because it can replace a time that the action has set.
   private static final long RETRY_NS = 10_000_000;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// actions. On a busy loop, there are always new ones by the time that the last ones are served. If
 /// they are only noted, the ring is soon empty.
 ///
-/// **Thread:** data plane, that of the loop.
+/// **Thread:** data plane, the loop's.
 final class DeferredPolls implements Runnable {
   private static final int CAPACITY = 4096;
 

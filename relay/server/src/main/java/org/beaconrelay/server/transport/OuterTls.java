@@ -32,8 +32,8 @@ public final class OuterTls {
   /// ones, or of key updates, would be an attack.
   private static final int MAX_RECORDS = 64;
 
-  /// What an endpoint may send until the handshake is done. Its hello and its certificates need 3
-  /// KiB; BoringSSL would keep 100 KiB.
+  /// The bytes that an endpoint may send until the handshake is done. Its hello and its
+  /// certificates need 3 KiB; BoringSSL would keep 100 KiB.
   private static final int MAX_HANDSHAKE_BYTES = 32 << 10;
 
   /// Enough for what follows an endpoint's certificates: its signature and its Finished.
@@ -199,7 +199,7 @@ public final class OuterTls {
     return ByteBuffer.wrap(bytes, 0, Math.max(0, buffers.syscalls.peek(fd, bytes, 0, PEEK_BYTES)));
   }
 
-  /// Processes a record, and then those in `next` until the handshake is done.
+  /// Processes a record, and then the records in `next` until the handshake is done.
   private Answer answer(ByteBuffer first, ByteBuffer next) {
     HandshakeBuffers buffers = HANDSHAKE_BUFFERS.get();
     ByteBuffer out = buffers.outbound.clear();

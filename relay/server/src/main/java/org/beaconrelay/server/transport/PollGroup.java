@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// reused in turn, so that the kernel has long handled the cancellation when a slot gets its next
 /// watch.
 ///
-/// **Thread:** that of the loop.
+/// **Thread:** the loop's.
 final class PollGroup implements IoUringIoHandle {
   private static final int SIZE = 256;
   private static final byte POLL_ADD = 6; // linux/io_uring.h

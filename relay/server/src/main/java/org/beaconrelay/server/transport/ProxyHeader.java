@@ -167,7 +167,7 @@ public sealed interface ProxyHeader {
       return command == LOCAL || command == PROXY;
     }
 
-    /// Whether the family is valid. That of LOCAL does not matter.
+    /// Whether the family is valid. The family of a LOCAL header does not matter.
     private static boolean isKnown(byte command, byte family) {
       int type = family & 0xF;
       return command == LOCAL || ((family & 0xFF) >> 4 <= MAX_FAMILY && type <= DATAGRAM);

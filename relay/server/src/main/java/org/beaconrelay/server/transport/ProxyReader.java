@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the PROXY header of a link, and no byte beyond it. Later bytes stay in the kernel.
 ///
 /// The length of a header is only known after its middle or its end. So this class first peeks at
-/// the bytes and then consumes those that belong to the header.
+/// the bytes and then consumes the bytes that belong to the header.
 ///
 /// **Thread:** shard-confined.
 public final class ProxyReader {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a crowd of brokers can do to the others. [RendezvousModel] has the exact order.
+/// The effect of a crowd of brokers on the others. [RendezvousModel] has the exact order.
 final class BrokerTurnsTest {
   private static final InfoHash INFO_HASH = new InfoHash(1, 2, 3, 4);
   private static final BridgeTag TAG = BridgeTag.of(7);

@@ -38,7 +38,7 @@ import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 /// Any input instead of a proof ends in a verdict, however it is split. A proof that the relay
 /// accepts is also valid by BouncyCastle, which shares no code with the relay.
 ///
-/// The info_hash is always that of the CA in the proof, because an attacker can announce it. Input:
+/// The info_hash always belongs to the CA in the proof, because an attacker can announce it. Input:
 /// see [InPieces].
 public final class ProofFuzz {
   private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");

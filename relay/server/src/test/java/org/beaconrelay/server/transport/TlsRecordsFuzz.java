@@ -22,7 +22,7 @@ public final class TlsRecordsFuzz {
     StaleBytes.sameOutcome(stale -> run(input, stale.bytes(ROOM.capacity())));
   }
 
-  /// @param filling what the buffer has before each read
+  /// @param filling the buffer's content before each read
   /// @return for each record, whether it is a ClientHello that offers only other protocols
   private static List<Boolean> run(byte[] input, byte[] filling) {
     List<Boolean> verdicts = new ArrayList<>();

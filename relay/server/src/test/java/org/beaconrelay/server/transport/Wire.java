@@ -51,7 +51,7 @@ final class Wire implements AutoCloseable {
     return Math.max(0, syscalls.peek(fd(), room, 0, room.length));
   }
 
-  /// Reads those bytes.
+  /// Reads the unread bytes.
   byte[] takeUnread() {
     int there = unread();
     return there == 0 ? new byte[0] : Arrays.copyOf(room, (int) syscalls.discard(fd(), there));

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.beaconrelay.base.text.JsonRecords.Inline;
 import org.jspecify.annotations.Nullable;
 
-/// `/traffic` of a bridge or broker: what has happened in the last second. A part is null only if a
+/// `/traffic` of a bridge or broker: the traffic of the last second. A part is null only if a
 /// process of another version has sent none.
 ///
 /// @param brokers only at a bridge

@@ -29,7 +29,7 @@ public record RelayTrafficJson(
   public record Table(List<Row> rows, @Nullable Rest rest) {}
 
   /// @param name the pseudonym if the bridge CA has no name
-  /// @param pseudonym of a team: that of its busiest bridge CA
+  /// @param pseudonym of a team: the pseudonym of its busiest bridge CA
   /// @param team only in the row of a named team
   public record Row(String name, String pseudonym, Rates rates, Optional<TeamFacts> team) {}
 

@@ -16,16 +16,16 @@ import org.beaconrelay.app.values.Numbers;
 import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.text.Quoted;
 
-/// Which rows of `/traffic` or `/connections` a client wants. The process selects them, so that an
-/// answer stays small for a large fleet.
+/// The rows of `/traffic` or `/connections` that a client wants. The process selects them, so that
+/// an answer stays small for a large fleet.
 ///
 /// @param rows the most rows, of all tables together
-/// @param name what the name of a row must contain; may be empty
+/// @param name the text that the name of a row must contain; may be empty
 public record Selection(Order order, int rows, String name) {
   public static final int DEFAULT_ROWS = 100;
   public static final int MAX_ROWS = 1_000;
 
-  /// What comes first.
+  /// The key by which rows are sorted.
   public enum Order {
     BYTES,
     OPEN,
@@ -60,7 +60,7 @@ public record Selection(Order order, int rows, String name) {
     return "sort=%s&rows=%s&name=%s".formatted(word(order), rows, URLEncoder.encode(name, UTF_8));
   }
 
-  /// @param orders those that the page has
+  /// @param orders the orders that the page has
   public static Selection parse(String query, List<Order> orders) throws BadRequestException {
     Order order = Order.BYTES;
     int rows = DEFAULT_ROWS;

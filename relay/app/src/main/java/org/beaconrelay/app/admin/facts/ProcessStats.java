@@ -43,7 +43,7 @@ public record ProcessStats(
       throw new UncheckedIOException(
           "cannot read /proc/self/fd", new IOException("probably too many open files"));
     }
-    return descriptors.length - 1; // that of this listing
+    return descriptors.length - 1; // the listing has a descriptor too
   }
 
   private static long readResidentBytes() {

@@ -18,7 +18,7 @@ public final class RecentLoad {
     }
   }
 
-  /// What has held pairs back in the last 5 to 15 s, as in `/status`.
+  /// The limits that have held pairs back in the last 5 to 15 s, as in `/status`.
   ///
   /// @param busiestLoopCpuPercent a loop is saturated at 100
   /// @param cpuWaitPercent the largest share of its time in which a loop had work but no processor;

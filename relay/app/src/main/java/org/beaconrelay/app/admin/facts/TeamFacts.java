@@ -20,7 +20,7 @@ public record TeamFacts(
     long refusedLinks,
     @Nullable Long bytesPerSecondLimit) {
 
-  /// What this replica sees of a team's bridges.
+  /// The state of a team's bridges, as this replica sees it.
   public enum Bridge {
     /// A bridge link waits here.
     WAITING,

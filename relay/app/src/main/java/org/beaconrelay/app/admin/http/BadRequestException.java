@@ -8,7 +8,7 @@ public final class BadRequestException extends Exception {
   private final String message;
 
   /// @param status HTTP status, 400 to 599
-  /// @param message what is wrong, for the client
+  /// @param message the problem, for the client
   public BadRequestException(int status, String message) {
     super(message, null, false, false); // without a stack trace, which is never printed
     this.status = status;

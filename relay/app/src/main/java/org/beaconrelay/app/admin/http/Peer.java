@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Who has sent a request to the admin port. Only a client on loopback gets all pages. The others
+/// The sender of a request to the admin port. Only a client on loopback gets all pages. The others
 /// get a fixed list of them, because any error text or status can quote an address.
 enum Peer {
   LOCAL,
@@ -18,12 +18,12 @@ enum Peer {
 
   private static final Pattern FORWARDED = Pattern.compile("(?i)\r\n(forwarded|x-forwarded-for):");
 
-  /// What a web page cannot point at loopback: see [Request#isForLoopback].
+  /// The hosts that a web page cannot point at loopback: see [Request#isForLoopback].
   private static final Pattern FIXED_HOST =
       Pattern.compile("(?i)(localhost|[0-9.]+|\\[[0-9a-f:.]+\\])(:[0-9]{0,5})?");
 
-  /// Only the socket can show that a peer is local. What a request says can only show the opposite:
-  /// a proxy on this host speaks for somebody else.
+  /// Only the socket can show that a peer is local. The headers of a request can only show the
+  /// opposite: a proxy on this host speaks for somebody else.
   ///
   /// @param source the address of the socket's other end
   /// @param head the request line and the header fields

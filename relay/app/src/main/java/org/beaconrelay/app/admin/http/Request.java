@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isHead whether the method is HEAD
 /// @param path without the query
-/// @param query what follows the `?`; may be empty
+/// @param query the text after the `?`; may be empty
 /// @param host the Host header; null if there is none
 /// @param isHttp10 whether the client uses HTTP/1.0, which has no chunked encoding
 public record Request(

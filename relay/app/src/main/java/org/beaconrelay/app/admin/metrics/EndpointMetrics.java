@@ -169,7 +169,7 @@ public final class EndpointMetrics {
         .map(count -> new Sample(count.getValue(), count.getKey()));
   }
 
-  /// What is behind the relays; nothing at an endpoint of the other role.
+  /// The peers behind the relays; nothing at an endpoint of the other role.
   private static Stream<PeerStatus> targets(EndpointStatus status, Role role) {
     return status.role() == role ? status.targets().stream() : Stream.of();
   }

@@ -35,7 +35,7 @@ import org.beaconrelay.server.metrics.Histogram;
 /// No label contains an address of a link, an info_hash or anything else that an endpoint sent,
 /// except the name of a broker that a bridge has admitted.
 ///
-/// @param <S> what its values are read from
+/// @param <S> the source of its values
 /// @param key the name in Prometheus
 /// @param labels label names, separated by commas; empty if there are none
 public record Metric<S>(

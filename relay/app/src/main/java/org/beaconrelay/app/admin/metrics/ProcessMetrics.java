@@ -60,7 +60,7 @@ public record ProcessMetrics(
           gauge(
               "beacon_heap_limit_bytes", "Maximum heap size.", now -> now.stats.heapLimitBytes()));
 
-  /// Answers with these metrics, and those of the relay or endpoint.
+  /// Answers with these metrics, and the relay's or endpoint's.
   public Response page(Stream<MetricSnapshot> others) {
     return page(others, Stream.empty());
   }

@@ -82,7 +82,7 @@ public final class TeamSeries {
   /// The series of one team, or of [#OTHER].
   public record Series(String team, Counts counts, Levels levels) {}
 
-  /// @param series those of [#OTHER] come last
+  /// @param series the series of [#OTHER] come last
   /// @param stranded the broker links that wait without a bridge, by team
   public record Scrape(
       List<Series> series, Map<String, Integer> stranded, int teamsWithoutSeries) {}
@@ -179,7 +179,7 @@ public final class TeamSeries {
       return account;
     }
 
-    /// What a team has counted since the last scrape.
+    /// The growth of a team's counters since the last scrape.
     private static Counts take(Account account, TeamStatus team) {
       Counts earlier = account.read;
       account.read = Counts.of(team);

@@ -19,7 +19,7 @@ import org.beaconrelay.endpoint.status.Traffic.Counts;
 import org.beaconrelay.endpoint.status.Traffic.ServiceRow;
 import org.beaconrelay.protocol.Role;
 
-/// The metrics of a bridge or a broker by service, and those of a bridge by broker.
+/// The metrics of a bridge or a broker by service, and of a bridge by broker.
 public final class TrafficMetrics {
   public static final List<Metric<Traffic>> ALL =
       List.of(

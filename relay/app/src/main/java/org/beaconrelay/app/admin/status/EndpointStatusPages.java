@@ -128,7 +128,7 @@ public record EndpointStatusPages(
     Problem last = status.lastProblem();
     text.add("last problem", last == null ? "none" : time(last.at()) + " " + last.text());
     Stream.concat(status.relays().stream(), status.targets().stream())
-        .sorted(Comparator.comparing(PeerStatus::isConnected)) // what is lost comes first
+        .sorted(Comparator.comparing(PeerStatus::isConnected)) // lost peers come first
         .forEach(peer -> add(text, peer));
     status.bridges().forEach(bridge -> text.add("bridge process", describe(bridge)));
     status.brokers().forEach((name, tunnels) -> text.add("broker", name + ": tunnels " + tunnels));

@@ -21,7 +21,7 @@ public final class RecentFailures {
   private final InstantSource clock;
   private final Map<CloseReason, History> histories = new EnumMap<>(CloseReason.class);
 
-  /// What has failed.
+  /// The step that has failed.
   public enum Kind {
     HANDSHAKE,
     LIMIT

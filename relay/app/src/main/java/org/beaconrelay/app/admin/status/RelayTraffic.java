@@ -136,7 +136,7 @@ public final class RelayTraffic {
         CaPseudonyms.format(ca.pseudonym()), team == null ? null : team.name, new Rates(ca));
   }
 
-  /// Those of [#cas] that have the selected name.
+  /// The rows of [#cas] that have the selected name.
   public Table casTable() {
     List<Row> rows = new ArrayList<>();
     CaTraffic shown = CaTraffic.NONE;

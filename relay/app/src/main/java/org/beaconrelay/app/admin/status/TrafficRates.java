@@ -32,7 +32,7 @@ import org.beaconrelay.endpoint.status.Traffic.Waits;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of `/traffic` at a bridge or broker: what has happened between two readings.
+/// The tables of `/traffic` at a bridge or broker: the traffic between two readings.
 public record TrafficRates(Role role, Traffic before, Traffic after, long elapsedNs) {
   public static final List<Order> ORDERS =
       List.of(Order.BYTES, Order.OPEN, Order.NEW, Order.REFUSED, Order.DELAY);
@@ -46,7 +46,7 @@ public record TrafficRates(Role role, Traffic before, Traffic after, long elapse
   /// @param source the later reading
   private record Row<T>(String name, Counts moved, int open, long delayMs, T source) {}
 
-  /// Services get a third of the rows, and those that brokers do not need.
+  /// Services get a third of the rows, and the rows that brokers do not need.
   EndpointTrafficJson page(@Nullable Load load, Selection selection) {
     List<Row<BrokerRow>> brokers = brokers(selection.order());
     List<Row<ServiceRow>> services = services();
@@ -83,8 +83,8 @@ public record TrafficRates(Role role, Traffic before, Traffic after, long elapse
     return Counts.sum(rows.apply(after), counts).minus(Counts.sum(rows.apply(before), counts));
   }
 
-  /// Those that are connected, or were in between. Without [Traffic#OTHER], which grows by all that
-  /// a broker has ever carried when the bridge forgets it.
+  /// The brokers that are connected, or were in between. Without [Traffic#OTHER], which grows by
+  /// all that a broker has ever carried when the bridge forgets it.
   private List<Row<BrokerRow>> brokers(Order order) {
     Map<String, Counts> earlier = HashMap.newHashMap(before.brokers().size());
     before.brokers().forEach(row -> earlier.put(row.name(), row.counts()));
@@ -156,7 +156,7 @@ public record TrafficRates(Role role, Traffic before, Traffic after, long elapse
     return new Broker(row.name(), rates, row.tunnels(), Traffic.orNull(row.roundTripMs()));
   }
 
-  /// @param total what has moved, also for names that are gone
+  /// @param total the growth of all counters, also for names that are gone
   private <S, R, T> T table(
       List<Row<S>> all,
       Counts total,

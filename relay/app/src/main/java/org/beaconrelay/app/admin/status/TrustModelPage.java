@@ -187,7 +187,7 @@ public record TrustModelPage(Relay relay, RelayFacts facts) {
     };
   }
 
-  /// Describes the connection log: what it contains, where it is, and how long records are kept.
+  /// Describes the connection log: its content, its place, and how long records are kept.
   String logText() {
     if (facts.log().isOff()) {
       return "Links are not logged: the connection log is off, and nothing else stores this data.";

@@ -15,8 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Counts the system calls of a relay with strace(1): those on sockets that it accepted, and on
-/// pipes.
+/// Counts the system calls of a relay on its accepted sockets and its pipes, with strace(1).
 ///
 /// Counting starts when the relay accepts its first link. Before that, it tests splice(2) with its
 /// own listening socket.

@@ -157,7 +157,7 @@ final class CanaryPair implements AutoCloseable {
   /// Stops sending, and waits until everything has arrived.
   ///
   /// @return the number of relayed bytes
-  /// @throws IOException if they are not those sent
+  /// @throws IOException if they differ from the bytes that were sent
   long finish() throws IOException, InterruptedException {
     stopping = true;
     long sentBytes = sum(sending);

@@ -21,7 +21,7 @@ abstract class Claim {
   private Verdict verdict = Verdict.UNTESTED;
   private String why = "";
 
-  /// @param kind what is tested
+  /// @param kind the subject of the test
   /// @param text the claim, without a full stop
   /// @param method how it is tested
   Claim(Program program, LinkMode mode, String kind, String text, String method) {

@@ -67,7 +67,7 @@ final class Screen {
     return size().columns();
   }
 
-  /// @param lines may have text of a stranger. What does not fit is left out
+  /// @param lines may have text of a stranger. Text that does not fit is left out
   /// @return false if the terminal is gone
   boolean draw(List<String> lines) {
     int height = height();
@@ -83,7 +83,7 @@ final class Screen {
     return !out.checkError();
   }
 
-  /// Makes the names of a column safe and short, and keeps them different. Those that would look
+  /// Makes the names of a column safe and short, and keeps them different. Names that would look
   /// the same show where they begin to differ, and get a number if that is not enough.
   ///
   /// @param maxCells at least 7

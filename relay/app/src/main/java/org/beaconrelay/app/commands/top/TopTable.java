@@ -21,7 +21,7 @@ final class TopTable<R> {
   private final @Nullable Integer leftOut;
   private final List<StringBuilder> lines;
 
-  /// @param noun what a row stands for, such as "broker"
+  /// @param noun the kind of the rows, such as "broker"
   /// @param leftOut how many rows the last line stands for; null if there is no such line
   TopTable(String noun, List<R> rows, @Nullable Integer leftOut) {
     this.noun = noun;

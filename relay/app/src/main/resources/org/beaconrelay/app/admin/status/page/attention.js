@@ -1,4 +1,4 @@
-// What an operator should look at, above everything else.
+// The problems that an operator should look at, above everything else.
 
 const NEARLY_FULL = 0.9;
 
