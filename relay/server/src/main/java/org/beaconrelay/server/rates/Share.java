@@ -20,7 +20,7 @@ public final class Share {
   final int minGrantBytes;
 
   private final @Nullable ByteRate rate;
-  private final @Nullable Claim claim;
+  private final @Nullable DeficitCounter claim;
 
   /// At least one of the two limits must be there.
   ///
@@ -28,7 +28,7 @@ public final class Share {
   public Share(@Nullable Share parent, long bytesPerSecond, long nowNs) {
     this.rounds = new Rounds(nowNs);
     this.rate = bytesPerSecond == 0 ? null : new ByteRate(bytesPerSecond, nowNs);
-    this.claim = parent == null ? null : new Claim(parent, nowNs);
+    this.claim = parent == null ? null : new DeficitCounter(parent, nowNs);
     this.minGrantBytes = Throttle.minGrantBytes(parent, rate);
   }
 

@@ -15,7 +15,7 @@ public final class Throttle {
 
   private final long bytesPerSecond;
   private final @Nullable ByteRate rate;
-  private final @Nullable Claim claim;
+  private final @Nullable DeficitCounter claim;
   private final int minGrantBytes;
   private int grantedBytes;
 
@@ -25,7 +25,7 @@ public final class Throttle {
   private Throttle(@Nullable Share team, long bytesPerSecond, long nowNs) {
     this.bytesPerSecond = bytesPerSecond;
     this.rate = bytesPerSecond == 0 ? null : new ByteRate(bytesPerSecond, nowNs);
-    this.claim = team == null ? null : new Claim(team, nowNs);
+    this.claim = team == null ? null : new DeficitCounter(team, nowNs);
     this.minGrantBytes = minGrantBytes(team, rate);
   }
 
@@ -64,14 +64,14 @@ public final class Throttle {
     return grantedBytes;
   }
 
-  private long teamGrantBytes(Claim own, long nowNs) {
+  private long teamGrantBytes(DeficitCounter own, long nowNs) {
     Share team = own.parent;
     team.advance(nowNs);
     long bytes = own.creditBytes(nowNs);
     if (bytes > 0) {
       long roomBytes = team.roomBytes(false, nowNs);
-      if (roomBytes < Claim.MESSAGE_BYTES && !isBulk) {
-        roomBytes = Math.min(team.roomBytes(true, nowNs), Claim.MESSAGE_BYTES);
+      if (roomBytes < DeficitCounter.MESSAGE_BYTES && !isBulk) {
+        roomBytes = Math.min(team.roomBytes(true, nowNs), DeficitCounter.MESSAGE_BYTES);
       }
       if (roomBytes <= 0) {
         team.onNoRoom(nowNs);

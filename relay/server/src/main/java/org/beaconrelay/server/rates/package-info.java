@@ -5,7 +5,7 @@
 /// the whole relay, each team has a share below it, and each flow is a leaf, a
 /// [org.beaconrelay.server.rates.Throttle]. Any of them can have a
 /// [org.beaconrelay.server.rates.ByteRate] of its own. A share gives its children equal credit
-/// ([org.beaconrelay.server.rates.Claim]). See decision 18.
+/// ([org.beaconrelay.server.rates.DeficitCounter]). See decision 18.
 @NullMarked
 package org.beaconrelay.server.rates;
 

@@ -373,10 +373,10 @@ final class SharesTest {
 
     flows.getFirst().busy();
     flows.get(1).busy();
-    assertThat(Line.readBytes(flows)).isLessThanOrEqualTo(10 * MIB + Claim.MESSAGE_BYTES);
+    assertThat(Line.readBytes(flows)).isLessThanOrEqualTo(10 * MIB + DeficitCounter.MESSAGE_BYTES);
 
     flows.forEach(flow -> flow.send(MIB)); // each can use the reserve once
-    assertThat(Line.readBytes(flows)).isLessThanOrEqualTo(16 * MIB + Claim.MESSAGE_BYTES);
+    assertThat(Line.readBytes(flows)).isLessThanOrEqualTo(16 * MIB + DeficitCounter.MESSAGE_BYTES);
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// credit for one message, so that this need not wait for a round.
 ///
 /// **Thread:** any.
-final class Claim {
+final class DeficitCounter {
   /// The least window, so that a message passes at once however many children are busy. It is the
   /// most that a TLS record carries.
   static final int MESSAGE_BYTES = 16 << 10;
@@ -46,7 +46,7 @@ final class Claim {
   /// The unused part of the gift. -1 after the first wait, which ends the count of the gift.
   private final AtomicInteger giftLeftBytes;
 
-  Claim(Share parent, long nowNs) {
+  DeficitCounter(Share parent, long nowNs) {
     this.parent = parent;
     this.waitedNs = nowNs - WAITING_NS;
     Rounds rounds = parent.rounds;
