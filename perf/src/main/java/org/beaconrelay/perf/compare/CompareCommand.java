@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.perf.BridgeCas;
+import org.beaconrelay.perf.BridgeCasOption;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LatencyTarget;
@@ -169,7 +169,7 @@ public final class CompareCommand extends ToolCommand {
               + " with the generator. Default: 1")
   private int threads;
 
-  @Mixin private BridgeCas bridgeCas = new BridgeCas();
+  @Mixin private BridgeCasOption bridgeCas = new BridgeCasOption();
 
   private final Map<String, Contender> running = new HashMap<>();
 

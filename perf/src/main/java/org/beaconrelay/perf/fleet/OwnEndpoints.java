@@ -45,15 +45,15 @@ public final class OwnEndpoints implements Closeable, EndpointObserver {
 
   private final Path folder;
   private final TestService service;
-  private final EndpointProcess bridge;
-  private final List<EndpointProcess> processes = new ArrayList<>();
+  private final StartedEndpoint bridge;
+  private final List<StartedEndpoint> processes = new ArrayList<>();
   private final List<SwarmBroker> prepared = new ArrayList<>();
   private final List<InetSocketAddress> shared = new ArrayList<>();
   private @Nullable IoLoops loops;
   private int invited;
   private volatile @Nullable String sharedProblem;
 
-  private OwnEndpoints(Path folder, TestService service, EndpointProcess bridge) {
+  private OwnEndpoints(Path folder, TestService service, StartedEndpoint bridge) {
     this.folder = folder;
     this.service = service;
     this.bridge = bridge;
@@ -83,7 +83,7 @@ public final class OwnEndpoints implements Closeable, EndpointObserver {
       return new OwnEndpoints(
           folder,
           service,
-          EndpointProcess.start("bridge", relay.beside(arguments), folder.resolve("bridge.log")));
+          StartedEndpoint.start("bridge", relay.beside(arguments), folder.resolve("bridge.log")));
     } catch (IOException | InterruptedException e) {
       service.close();
       throw e;
@@ -95,12 +95,12 @@ public final class OwnEndpoints implements Closeable, EndpointObserver {
   }
 
   /// So many brokers with a process each. A caller has got through each of them.
-  public List<EndpointProcess> brokerProcesses(int count) throws IOException, InterruptedException {
+  public List<StartedEndpoint> brokerProcesses(int count) throws IOException, InterruptedException {
     while (processes.size() < count) {
       Progress.update("%d of %d brokers run".formatted(processes.size(), count));
       Path identity = enrol(inviter());
       processes.add(
-          EndpointProcess.start(
+          StartedEndpoint.start(
               "broker",
               OwnRelay.besideThisProcess(
                   List.of(
@@ -112,7 +112,7 @@ public final class OwnEndpoints implements Closeable, EndpointObserver {
   }
 
   public void endBrokerProcesses() {
-    processes.forEach(EndpointProcess::close);
+    processes.forEach(StartedEndpoint::close);
     processes.clear();
   }
 
@@ -188,7 +188,7 @@ public final class OwnEndpoints implements Closeable, EndpointObserver {
     List<String> problems = new ArrayList<>();
     bridge.lastProblem().ifPresent(text -> problems.add("The bridge said: " + text));
     Optional<String> ofBroker = Optional.ofNullable(sharedProblem);
-    for (EndpointProcess broker : processes) {
+    for (StartedEndpoint broker : processes) {
       ofBroker = ofBroker.isPresent() ? ofBroker : broker.lastProblem();
     }
     ofBroker.ifPresent(text -> problems.add("A broker said: " + text));

@@ -21,7 +21,7 @@ import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.base.text.TypedText;
 import org.beaconrelay.endpoint.tls.RelayTrust;
-import org.beaconrelay.perf.BridgeCas;
+import org.beaconrelay.perf.BridgeCasOption;
 import org.beaconrelay.perf.Folders;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
@@ -142,7 +142,7 @@ public final class LoadCommand extends ToolCommand {
       description = "Compares the run with an earlier result of --out, also in the plot.")
   private @Nullable Path baselineFile;
 
-  @Mixin private BridgeCas bridgeCas = new BridgeCas();
+  @Mixin private BridgeCasOption bridgeCas = new BridgeCasOption();
 
   @Mixin private ChainOptions chain = new ChainOptions();
 

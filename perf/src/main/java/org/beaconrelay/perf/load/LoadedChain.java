@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
 import org.beaconrelay.perf.Progress;
-import org.beaconrelay.perf.fleet.EndpointProcess;
 import org.beaconrelay.perf.fleet.OwnEndpoints;
+import org.beaconrelay.perf.fleet.StartedEndpoint;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 
@@ -75,11 +75,11 @@ public final class LoadedChain implements Closeable {
 
   private ChainRunner runner(Scenario scenario) throws IOException, InterruptedException {
     int count = ChainSettings.of(scenario).brokers();
-    List<EndpointProcess> own = isShared(scenario) ? List.of() : endpoints.brokerProcesses(count);
+    List<StartedEndpoint> own = isShared(scenario) ? List.of() : endpoints.brokerProcesses(count);
     List<InetSocketAddress> brokers =
         own.isEmpty()
             ? endpoints.sharedBrokers(count)
-            : own.stream().map(EndpointProcess::address).toList();
+            : own.stream().map(StartedEndpoint::address).toList();
     return new ChainRunner(scenario, settings(scenario), brokers, processes(own));
   }
 
@@ -87,12 +87,12 @@ public final class LoadedChain implements Closeable {
     return ChainSettings.of(scenario).brokers() > MAX_PROCESSES;
   }
 
-  private Map<String, List<MeasuredProcess>> processes(List<EndpointProcess> brokers)
+  private Map<String, List<MeasuredProcess>> processes(List<StartedEndpoint> brokers)
       throws IOException {
     Map<String, List<MeasuredProcess>> processes = new LinkedHashMap<>();
     processes.put(MeasuredRun.RELAY, List.of(relay.process()));
     processes.put(MeasuredRun.BRIDGE, List.of(endpoints.bridge()));
-    processes.put(MeasuredRun.BROKER, brokers.stream().map(EndpointProcess::measured).toList());
+    processes.put(MeasuredRun.BROKER, brokers.stream().map(StartedEndpoint::measured).toList());
     return processes;
   }
 

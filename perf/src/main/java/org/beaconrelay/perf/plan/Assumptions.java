@@ -89,7 +89,7 @@ final class Assumptions {
         values(
             "--local-ports",
             (options, value) -> options.localPorts = value.intValue(),
-            BridgePlan.USUAL_PORTS,
+            BridgeNeeds.USUAL_PORTS,
             QuestionOptions.MAX_PORTS - 1_023));
   }
 

@@ -17,16 +17,16 @@ record Bars(List<Ceiling> ceilings) {
 
   private static final List<String> RESOURCES =
       List.of(
-          RelayPlan.CORES,
-          RelayPlan.MEMORY,
-          RelayPlan.NETWORK,
-          BridgePlan.CORES,
-          BridgePlan.MEMORY,
-          BridgePlan.NETWORK,
+          RelayNeeds.CORES,
+          RelayNeeds.MEMORY,
+          RelayNeeds.NETWORK,
+          BridgeNeeds.CORES,
+          BridgeNeeds.MEMORY,
+          BridgeNeeds.NETWORK,
           Recovery.RELAY_CORES,
           Recovery.BRIDGE_CORES,
           Recovery.DISTANCE,
-          BridgePlan.STORE);
+          BridgeNeeds.STORE);
 
   Block block() {
     return new Block(text(), html());

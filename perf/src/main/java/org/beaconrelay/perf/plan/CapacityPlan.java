@@ -58,9 +58,9 @@ final class CapacityPlan {
 
   final Question question;
   final Costs costs;
-  final RelayPlan relays;
-  final BridgePlan bridges;
-  final BrokerPlan brokers;
+  final RelayNeeds relays;
+  final BridgeNeeds bridges;
+  final BrokerNeeds brokers;
   final TcpBuffers buffers;
 
   private CapacityPlan(Question question, Costs costs, Replicas replicas) {
@@ -71,10 +71,10 @@ final class CapacityPlan {
     this.question = question;
     this.costs = costs;
     Workload sizedFor = question.workload().times(sizedFactor);
-    this.relays = new RelayPlan(replicas, question.relays(), costs, sizedFor);
-    this.bridges = new BridgePlan(replicas, question.bridges(), costs, sizedFor);
+    this.relays = new RelayNeeds(replicas, question.relays(), costs, sizedFor);
+    this.bridges = new BridgeNeeds(replicas, question.bridges(), costs, sizedFor);
     this.buffers = TcpBuffers.of(question.workload(), sizedFactor);
-    this.brokers = new BrokerPlan(Sizing.onLargestNodes(question).relays(), costs, sizedFor);
+    this.brokers = new BrokerNeeds(Sizing.onLargestNodes(question).relays(), costs, sizedFor);
   }
 
   /// Chooses the fewest replicas that carry the load when one has failed, or else the largest
@@ -100,10 +100,10 @@ final class CapacityPlan {
       return;
     }
     for (Usage usage : new CapacityPlan(question, costs, new Replicas(ANY_REPLICAS)).wanted()) {
-      if (!usage.fits() && List.of(RelayPlan.CORES, RelayPlan.MEMORY).contains(usage.name())) {
+      if (!usage.fits() && List.of(RelayNeeds.CORES, RelayNeeds.MEMORY).contains(usage.name())) {
         throw new IllegalArgumentException(
             "no number of replicas carries this load: choose nodes with more "
-                + (usage.name().equals(RelayPlan.CORES) ? "cores" : "memory"));
+                + (usage.name().equals(RelayNeeds.CORES) ? "cores" : "memory"));
       }
     }
   }
@@ -121,7 +121,7 @@ final class CapacityPlan {
       return work;
     }
     // The new tunnels of a broker count among its bridge's new tunnels.
-    Demand ofBroker = BrokerPlan.demand(load);
+    Demand ofBroker = BrokerNeeds.demand(load);
     return work.plus(bridges.demand(load))
         .plus(
             Demand.ofTraffic(

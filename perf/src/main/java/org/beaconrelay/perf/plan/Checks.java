@@ -36,7 +36,7 @@ final class Checks {
     all =
         runs.stream()
             .filter(run -> run.figure(Figure.BUSY_CORES) > 0 && !demand(run).isEmpty())
-            .filter(run -> !Traffic.isOfSimulatedBrokers(run))
+            .filter(run -> !TrafficKind.isOfSimulatedBrokers(run))
             .collect(
                 Collectors.groupingBy(
                     run -> List.of(run.settings(), run.part()),
@@ -67,7 +67,7 @@ final class Checks {
         run.part(),
         requests,
         run.figure(Figure.GIB_PER_SECOND) * Demand.GBIT_PER_GIB
-            + requests * 2 * Traffic.number(run.settings(), "size") * Byte.SIZE / 1e9);
+            + requests * 2 * TrafficKind.number(run.settings(), "size") * Byte.SIZE / 1e9);
   }
 
   /// @return none if there is nothing to compare with

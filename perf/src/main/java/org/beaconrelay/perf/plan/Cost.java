@@ -15,7 +15,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 /// @param each seconds of CPU
 /// @param load of the run that it is from
 /// @param runs how many there were at about that load. It is from their median
-record Cost(Work work, double each, double load, int runs, Source source, Traffic traffic) {
+record Cost(Work work, double each, double load, int runs, Source source, TrafficKind traffic) {
   /// Runs with at least this share of the highest load count.
   private static final double HIGH_LOAD = 0.7;
 
@@ -41,7 +41,7 @@ record Cost(Work work, double each, double load, int runs, Source source, Traffi
       for (MeasuredRun run : source.runs()) {
         Point point = point(work, run).withoutCompiler(run);
         if (point.load() > 0 && point.each() > 0) {
-          all.add(new Cost(work, point.each(), point.load(), 1, source, Traffic.of(run)));
+          all.add(new Cost(work, point.each(), point.load(), 1, source, TrafficKind.of(run)));
         }
       }
     }
@@ -64,7 +64,7 @@ record Cost(Work work, double each, double load, int runs, Source source, Traffi
   }
 
   private static Point point(Work work, MeasuredRun run) {
-    if (!run.part().equals(work.part()) || Traffic.isOfSimulatedBrokers(run)) {
+    if (!run.part().equals(work.part()) || TrafficKind.isOfSimulatedBrokers(run)) {
       return Point.NONE;
     }
     Demand mixed = Demand.ofMixed(run.settings());

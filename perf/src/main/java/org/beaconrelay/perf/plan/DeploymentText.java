@@ -76,7 +76,7 @@ record DeploymentText(CapacityPlan plan) {
             count(brokerCores(shared), "core"),
             Amounts.memory(
                 shared.fleet().brokers()
-                    * BrokerPlan.memoryBytes(shared, plan.question.wantedFactor())),
+                    * BrokerNeeds.memoryBytes(shared, plan.question.wantedFactor())),
             Math.ceil(shared.fleet().connections()));
   }
 

@@ -62,7 +62,7 @@ record Evidence(List<Source> own, List<Source> published) {
     if (!unused.isEmpty()) {
       notes.add(
           "Your results have lower costs that do not count (%s). Their traffic is cheaper than that of a deployment, which has paced tunnels of %d or more brokers, and new connections."
-              .formatted(String.join("; ", unused), Traffic.MANY_BROKERS));
+              .formatted(String.join("; ", unused), TrafficKind.MANY_BROKERS));
     }
     return notes;
   }
@@ -74,7 +74,7 @@ record Evidence(List<Source> own, List<Source> published) {
     return load.hasFleet()
         ? cores
             + costs.busyCores(load.ofEndpoints())
-            + load.fleet().brokers() * costs.busyCores(BrokerPlan.demand(load))
+            + load.fleet().brokers() * costs.busyCores(BrokerNeeds.demand(load))
         : cores;
   }
 
@@ -122,7 +122,8 @@ record Evidence(List<Source> own, List<Source> published) {
     }
     if (used.stream()
         .anyMatch(
-            cost -> cost.traffic() != Traffic.PACED && cost.traffic() != Traffic.HANDSHAKES)) {
+            cost ->
+                cost.traffic() != TrafficKind.PACED && cost.traffic() != TrafficKind.HANDSHAKES)) {
       blocks.add(
           Block.paragraph(
               "Some costs are not from paced tunnels, which can cost more on the same host."));

@@ -105,7 +105,7 @@ record LoadCheck(CapacityPlan plan, QuestionOptions asked) {
     double pairs = load.perReplica(plan.relays.replicas).pairs();
     return Chain.of(
         load,
-        pairs > 0 ? Math.min(pairs, MAX_STREAMS) : Traffic.MANY_BROKERS,
+        pairs > 0 ? Math.min(pairs, MAX_STREAMS) : TrafficKind.MANY_BROKERS,
         (1 + load.crossing(left)) / left);
   }
 
@@ -185,7 +185,7 @@ record LoadCheck(CapacityPlan plan, QuestionOptions asked) {
   /// The test service, and the load of one cluster. Empty if the question has no traffic.
   List<String> inDeployment() {
     int clusters = Math.max(1, load().fleet().clusters());
-    double brokers = load().hasFleet() ? load().fleet().pods() : Traffic.MANY_BROKERS;
+    double brokers = load().hasFleet() ? load().fleet().pods() : TrafficKind.MANY_BROKERS;
     Chain chain = Chain.of(load(), brokers, 1.0 / clusters);
     return hasChain() && chain.isWithinLimits()
         ? List.of(

@@ -126,7 +126,7 @@ public final class PlanCommand extends ToolCommand {
       own.add(Source.read(file));
     }
     print(
-        Report.of(
+        PlanReport.of(
             commandLine(),
             LocalDate.now(ZoneOffset.UTC),
             asked,
@@ -161,7 +161,7 @@ public final class PlanCommand extends ToolCommand {
         out == null ? "--calibrate" : String.valueOf(out.getFileName()), results, false);
   }
 
-  private void print(Report report) throws IOException {
+  private void print(PlanReport report) throws IOException {
     List<Section> sections = report.sections();
     PrintWriter printed = Objects.requireNonNull(command).commandLine().getOut();
     printed.print(

@@ -10,14 +10,14 @@ import java.util.Map;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// A [Report] for programs. perf/README.md names its keys.
+/// A [PlanReport] for programs. perf/README.md names its keys.
 final class PlanJson {
   private static final ObjectMapper JSON =
       new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
 
   private PlanJson() {}
 
-  static String of(Report report) throws IOException {
+  static String of(PlanReport report) throws IOException {
     PlanText answer = report.answer();
     CapacityPlan plan = answer.plan;
     ObjectNode root =

@@ -61,8 +61,8 @@ record Purchase(boolean isEnough, List<Item> items) {
               MeasuredRun.BROKER,
               load.fleet().brokers(),
               plan.brokers.cores(load, factor),
-              BrokerPlan.memoryBytes(load, factor),
-              factor * BrokerPlan.gbit(load)));
+              BrokerNeeds.memoryBytes(load, factor),
+              factor * BrokerNeeds.gbit(load)));
     }
     return new Purchase(plan.isEnough(), items);
   }

@@ -178,7 +178,7 @@ final class QuestionOptions implements Cloneable {
       names = "--local-ports",
       paramLabel = "N",
       description = "Size of net.ipv4.ip_local_port_range. Default: 28232, as in Linux")
-  int localPorts = BridgePlan.USUAL_PORTS;
+  int localPorts = BridgeNeeds.USUAL_PORTS;
 
   @Option(
       names = "--port-reuse",

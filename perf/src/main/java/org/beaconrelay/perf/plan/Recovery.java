@@ -13,7 +13,7 @@ import org.beaconrelay.perf.plan.Usage.Unit;
 
 /// How long callers wait for their tunnels when all replicas have started again. Each usage is the
 /// time that one part would take alone. The parts work at the same time.
-record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
+record Recovery(RelayNeeds relays, BridgeNeeds bridges, Costs costs) {
   static final String RELAY_CORES = "recovery: cores of the relays";
   static final String BRIDGE_CORES = "recovery: cores of the bridges";
   static final String DISTANCE = "recovery: round trips of the bridges";

@@ -44,7 +44,7 @@ record SettingsText(CapacityPlan plan) {
   Map<String, String> bridgeSysctls() {
     SortedMap<String, String> sysctls = plan.buffers.sysctls();
     if (plan.bridges.needsMorePorts()) {
-      sysctls.put("net.ipv4.ip_local_port_range", BridgePlan.WIDE_PORT_RANGE);
+      sysctls.put("net.ipv4.ip_local_port_range", BridgeNeeds.WIDE_PORT_RANGE);
     }
     return sysctls;
   }
@@ -60,7 +60,7 @@ record SettingsText(CapacityPlan plan) {
     }
     double factor = plan.question.wantedFactor();
     if (plan.brokers.needsMore(load, factor)) {
-      long bytes = BrokerPlan.memoryBytes(load, factor);
+      long bytes = BrokerNeeds.memoryBytes(load, factor);
       long limitBytes = BufferMemory.DEFAULT_BYTES + Math.max(BufferMemory.DEFAULT_BYTES, bytes);
       values.addAll(
           resourceLines(Math.round(1_000 * plan.brokers.cores(load, factor)), bytes, limitBytes));
@@ -77,8 +77,8 @@ record SettingsText(CapacityPlan plan) {
     List<String> values = new ArrayList<>();
     values.add("beacon:");
     values.add("  replicas: " + plan.relays.replicas.deployed());
-    values.addAll(options(settings.linesWith(RelayPlan.OPTIONS), "  "));
-    values.addAll(resources(settings, plan.relays.cores(), RelayPlan.CORES, Recovery.RELAY_CORES));
+    values.addAll(options(settings.linesWith(RelayNeeds.OPTIONS), "  "));
+    values.addAll(resources(settings, plan.relays.cores(), RelayNeeds.CORES, Recovery.RELAY_CORES));
     List<Block> blocks = new ArrayList<>();
     blocks.add(
         paragraph(
@@ -110,9 +110,9 @@ record SettingsText(CapacityPlan plan) {
     Settings settings = plan.bridges.settings;
     List<String> values = new ArrayList<>();
     values.add("replicas: " + load.fleet().bridges());
-    values.addAll(options(settings.linesWith(BridgePlan.OPTIONS), ""));
+    values.addAll(options(settings.linesWith(BridgeNeeds.OPTIONS), ""));
     values.addAll(
-        resources(settings, plan.bridges.nodes.cores(), BridgePlan.CORES, Recovery.BRIDGE_CORES));
+        resources(settings, plan.bridges.nodes.cores(), BridgeNeeds.CORES, Recovery.BRIDGE_CORES));
     List<Block> blocks = new ArrayList<>();
     addSettings(blocks, settings, "bridge");
     addSysctls(blocks, values, bridgeSysctls());

@@ -72,7 +72,7 @@ final class CostsTest {
     assertThat(of(with(bulk(RELAY, 0.1), setting)).of(Work.BULK).isPublished()).isTrue();
     assertThat(of(with(bulk(RELAY, 5), setting)).of(Work.BULK).isPublished()).isFalse();
     assertThat(of(with(bulk(RELAY, 0.1), setting), bulk(RELAY, 0.5)).of(Work.BULK).traffic())
-        .isEqualTo(Traffic.PACED);
+        .isEqualTo(TrafficKind.PACED);
   }
 
   @ParameterizedTest

@@ -214,7 +214,7 @@ final class PlanPropertiesTest {
       CapacityPlan other = plan.withSameReplicas(restated(asRequests, 0, 0, traffic));
 
       for (String name :
-          List.of(BridgePlan.CORES, BridgePlan.NETWORK, RelayPlan.NETWORK, "broker: network")) {
+          List.of(BridgeNeeds.CORES, BridgeNeeds.NETWORK, RelayNeeds.NETWORK, "broker: network")) {
         assertThat(needed(other, name)).as(name).isCloseTo(needed(plan, name), within(1e-9));
       }
     }
@@ -407,8 +407,8 @@ final class PlanPropertiesTest {
   void theProductAcceptsEachSetting(Random random) {
     for (int i = 0; i < CASES; i++) {
       CapacityPlan plan = sizing(question(random)).plan();
-      OptionValues relay = read(RelayOptions.ALL, plan.relays.settings, RelayPlan.OPTIONS);
-      read(BridgeOptions.ALL, plan.bridges.settings, BridgePlan.OPTIONS);
+      OptionValues relay = read(RelayOptions.ALL, plan.relays.settings, RelayNeeds.OPTIONS);
+      read(BridgeOptions.ALL, plan.bridges.settings, BridgeNeeds.OPTIONS);
       int eventLoops = (int) Math.ceil(plan.relays.cores());
       assertThat(relay.get(RelayOptions.MAX_LINKS, 0))
           .isLessThanOrEqualTo(

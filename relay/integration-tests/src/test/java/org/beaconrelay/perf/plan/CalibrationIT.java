@@ -50,6 +50,6 @@ final class CalibrationIT {
     assertThat(Costs.of(List.of(Source.read(result)), Source.published()).all().values())
         .noneMatch(Cost::isPublished)
         .extracting(Cost::traffic)
-        .containsOnly(Traffic.PACED, Traffic.HANDSHAKES);
+        .containsOnly(TrafficKind.PACED, TrafficKind.HANDSHAKES);
   }
 }

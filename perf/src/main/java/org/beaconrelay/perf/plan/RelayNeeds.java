@@ -15,7 +15,7 @@ import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.HostLimits;
 
 /// The settings of a group of replicas, and what a load needs of each while one has failed.
-final class RelayPlan {
+final class RelayNeeds {
   static final String CORES = "relay: cores";
   static final String MEMORY = "relay: memory";
   static final String NETWORK = "relay: network";
@@ -49,7 +49,7 @@ final class RelayPlan {
   private final boolean hasBusyPairs;
 
   /// @param sizedFor the load that the settings are chosen for
-  RelayPlan(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
+  RelayNeeds(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
     this.replicas = replicas;
     this.nodes = nodes;
     this.costs = costs;

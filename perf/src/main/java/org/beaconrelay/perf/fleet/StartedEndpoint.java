@@ -13,7 +13,7 @@ import org.beaconrelay.perf.MeasuredProcess;
 /// A bridge or broker that a tool has started, and that is ready.
 ///
 /// **Owns:** the process.
-public final class EndpointProcess implements AutoCloseable {
+public final class StartedEndpoint implements AutoCloseable {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final int POLL_MS = 50;
 
@@ -24,14 +24,14 @@ public final class EndpointProcess implements AutoCloseable {
   private final Path log;
   private final ReadyLine ready;
 
-  private EndpointProcess(Process process, Path log, ReadyLine ready) {
+  private StartedEndpoint(Process process, Path log, ReadyLine ready) {
     this.process = process;
     this.log = log;
     this.ready = ready;
   }
 
   /// @param log gets its output
-  static EndpointProcess start(String role, ProcessBuilder builder, Path log)
+  static StartedEndpoint start(String role, ProcessBuilder builder, Path log)
       throws IOException, InterruptedException {
     Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
@@ -40,7 +40,7 @@ public final class EndpointProcess implements AutoCloseable {
         Optional<String> ready =
             Files.readAllLines(log).stream().filter(ReadyLine::isReady).findFirst();
         if (ready.isPresent()) {
-          return new EndpointProcess(process, log, new ReadyLine(ready.get()));
+          return new StartedEndpoint(process, log, new ReadyLine(ready.get()));
         }
         Thread.sleep(POLL_MS);
       }

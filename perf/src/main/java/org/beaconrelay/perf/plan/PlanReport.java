@@ -12,7 +12,7 @@ import org.beaconrelay.perf.results.Section.Block;
 /// All that `beacon plan` says.
 ///
 /// @param command that has asked
-record Report(
+record PlanReport(
     String command,
     LocalDate date,
     PlanText answer,
@@ -21,7 +21,7 @@ record Report(
     Evidence evidence,
     Checks checks) {
   /// @param others runs to compare the costs with
-  static Report of(
+  static PlanReport of(
       String command,
       LocalDate date,
       QuestionOptions asked,
@@ -29,7 +29,7 @@ record Report(
       Evidence evidence,
       List<MeasuredRun> others) {
     PlanText answer = new PlanText(new Sizing(questions.apply(asked), evidence.costs()), evidence);
-    return new Report(
+    return new PlanReport(
         command,
         date,
         answer,

@@ -22,7 +22,7 @@ import org.beaconrelay.perf.plan.Usage.Unit;
 
 /// The settings of the bridges, and what a fleet needs of each while one has failed, and of their
 /// store.
-final class BridgePlan {
+final class BridgeNeeds {
   static final String CORES = "bridge: cores";
   static final String MEMORY = "bridge: memory";
   static final String NETWORK = "bridge: network";
@@ -69,7 +69,7 @@ final class BridgePlan {
   private final int maxConnections;
 
   /// @param sizedFor the load that the settings are chosen for
-  BridgePlan(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
+  BridgeNeeds(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
     this.replicas = replicas;
     this.nodes = nodes;
     this.costs = costs;

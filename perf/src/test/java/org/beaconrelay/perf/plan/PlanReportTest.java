@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The parts of an answer that let a reader trust it: its doubts, assumptions, origin and check.
-final class ReportTest {
+final class PlanReportTest {
   private static final String FLEET = "--clusters=20 --requests-per-second=5000 --port-reuse";
 
   @TempDir private Path folder;

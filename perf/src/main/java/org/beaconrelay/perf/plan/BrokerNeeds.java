@@ -14,7 +14,7 @@ import org.beaconrelay.perf.results.Figure;
 ///
 /// @param node the largest that a broker can get
 /// @param sizedFor the load that the settings are chosen for
-record BrokerPlan(Nodes node, Costs costs, Workload sizedFor) {
+record BrokerNeeds(Nodes node, Costs costs, Workload sizedFor) {
   /// The requests in the chart. They cover a broker with little to do, whose code Java has not
   /// compiled.
   private static final double USUAL_CORES = 0.05;
@@ -58,7 +58,7 @@ record BrokerPlan(Nodes node, Costs costs, Workload sizedFor) {
     double underWayBytes = gbit(load) * 1e9 / Byte.SIZE * 2 * load.roundTripS();
     double bytes =
         Math.min(BufferMemory.DEFAULT_BYTES, factor * underWayBytes)
-            + factor * connections(load) * BridgePlan.CONNECTION_BYTES
+            + factor * connections(load) * BridgeNeeds.CONNECTION_BYTES
             + factor * load.given().pairs() / load.fleet().brokers() * TUNNEL_BYTES;
     return USUAL_MEMORY_BYTES + (Math.round(bytes / Figure.BYTES_PER_MIB) << 20);
   }

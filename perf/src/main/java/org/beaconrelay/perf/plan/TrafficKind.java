@@ -6,7 +6,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 
 /// The kind of traffic that a run has sent. The same bytes cost several times as much in paced
 /// tunnels as in streams at full speed, because a process then wakes up for fewer of them.
-enum Traffic {
+enum TrafficKind {
   /// As in a deployment: new connections at a set rate, and many brokers.
   PACED("paced tunnels", true),
   /// Brokers that open their tunnels.
@@ -26,12 +26,12 @@ enum Traffic {
   /// Otherwise it can only raise a cost.
   final boolean canLowerCost;
 
-  Traffic(String text, boolean canLowerCost) {
+  TrafficKind(String text, boolean canLowerCost) {
     this.text = text;
     this.canLowerCost = canLowerCost;
   }
 
-  static Traffic of(MeasuredRun run) {
+  static TrafficKind of(MeasuredRun run) {
     return switch (run.settings().getOrDefault("load", "")) {
       case LoadedChain.TUNNELS -> HANDSHAKES;
       case "chain" -> isLikeDeployment(run) ? PACED : EASY;

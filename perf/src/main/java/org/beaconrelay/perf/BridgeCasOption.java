@@ -4,7 +4,7 @@ import org.beaconrelay.perf.pairs.RelayedPairs;
 import picocli.CommandLine.Option;
 
 /// The option `--bridge-cas` of the tools that open pairs.
-public final class BridgeCas {
+public final class BridgeCasOption {
   private static final int MAX = 1000;
 
   @Option(
