@@ -224,7 +224,7 @@ final class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName(ROOT + "base.files.SystemCalls")
             .and()
-            .doNotHaveFullyQualifiedName(ROOT + "endpoint.net.Libc")
+            .doNotHaveFullyQualifiedName(ROOT + "endpoint.net.UnixSocketCalls")
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.lang\\.foreign\\.(Linker|SymbolLookup).*"));

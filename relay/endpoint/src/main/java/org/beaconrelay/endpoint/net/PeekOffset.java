@@ -36,7 +36,7 @@ final class PeekOffset {
   }
 
   private static synchronized void testOnce() {
-    Libc.SocketPair pair = works == null ? Libc.socketPair() : null;
+    UnixSocketCalls.SocketPair pair = works == null ? UnixSocketCalls.socketPair() : null;
     if (pair == null) {
       return;
     }
@@ -60,11 +60,11 @@ final class PeekOffset {
       return trySet(reader)
           && reader.getIntOpt(Descriptor.SOL_SOCKET, SO_OOBINLINE) != 0
           && writer.send(direct.put(0, new byte[] {1, 2}), 0, 2) == 2
-          && Libc.peek(reader, direct) == 2
+          && UnixSocketCalls.peek(reader, direct) == 2
           && reader.recv(direct, 0, 1) == 1
-          && Libc.peek(reader, direct) == 0
+          && UnixSocketCalls.peek(reader, direct) == 0
           && writer.send(direct.put(1, (byte) 3), 1, 2) == 1
-          && Libc.peek(reader, direct) == 1
+          && UnixSocketCalls.peek(reader, direct) == 1
           && direct.get(0) == 3
           && reader.recv(direct, 0, 1) == 1
           && direct.get(0) == 2;

@@ -92,7 +92,7 @@ class UnixPeer {
 
   /// @return the values of one attribute of a socket, or null
   private static int @Nullable [] ask(int inode, int show, int attribute) throws IOException {
-    int fd = Libc.socket(AF_NETLINK, SOCK_DGRAM_NONBLOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+    int fd = UnixSocketCalls.socket(AF_NETLINK, SOCK_DGRAM_NONBLOCK_CLOEXEC, NETLINK_SOCK_DIAG);
     if (fd < 0) {
       return null;
     }
@@ -103,7 +103,7 @@ class UnixPeer {
       ByteBuffer message = memory.nioBuffer(0, MAX_ANSWER_BYTES).order(ByteOrder.nativeOrder());
       message.putInt(REQUEST_BYTES).putShort(SOCK_DIAG_BY_FAMILY).putShort(NLM_F_REQUEST);
       message.putLong(0); // sequence number and port
-      message.put((byte) Libc.AF_UNIX).put((byte) 0).putShort((short) 0);
+      message.put((byte) UnixSocketCalls.AF_UNIX).put((byte) 0).putShort((short) 0);
       message.putInt(-1).putInt(inode).putInt(show).putLong(NO_COOKIE); // -1: in any state
       kernel.send(message, 0, REQUEST_BYTES); // the kernel answers within this call
       return find(attribute, message.limit(Math.max(0, kernel.recv(message, 0, MAX_ANSWER_BYTES))));

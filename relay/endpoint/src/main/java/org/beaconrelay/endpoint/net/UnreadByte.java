@@ -68,7 +68,7 @@ final class UnreadByte {
   /// @param scratch a direct buffer, whose content is lost
   /// @return 0 if nothing is there, and -1 at the end
   int receive(ByteBuffer into, ByteBuffer scratch) throws IOException {
-    int length = Libc.peek(socket, into);
+    int length = UnixSocketCalls.peek(socket, into);
     if (length > 0) {
       discard(isKept ? length : length - 1, scratch);
       isKept = true;

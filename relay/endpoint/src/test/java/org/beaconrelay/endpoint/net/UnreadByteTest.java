@@ -15,7 +15,7 @@ final class UnreadByteTest {
   private static final UnixPeer.SendBuffer ROOMY = new UnixPeer.SendBuffer(1_000, 212_992);
   private static final UnixPeer.SendBuffer FULL = new UnixPeer.SendBuffer(2_000, 4_608);
 
-  private final Libc.SocketPair pair = requireNonNull(Libc.socketPair());
+  private final UnixSocketCalls.SocketPair pair = requireNonNull(UnixSocketCalls.socketPair());
   private final ByteBuffer memory = ByteBuffer.allocateDirect(64 << 10);
   private UnixPeer.@Nullable SendBuffer answer = ROOMY;
   private boolean hasUnixDiag = true;

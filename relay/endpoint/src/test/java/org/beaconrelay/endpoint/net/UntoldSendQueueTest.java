@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 final class UntoldSendQueueTest {
   private final IoLoops loops = IoLoops.start("test", 1);
   private final IoLoop loop = loops.next();
-  private final Libc.SocketPair pair = Objects.requireNonNull(Libc.socketPair());
+  private final UnixSocketCalls.SocketPair pair =
+      Objects.requireNonNull(UnixSocketCalls.socketPair());
 
   @AfterEach
   void stop() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 @SuppressWarnings("restricted") // links native functions
-final class Libc {
+final class UnixSocketCalls {
   /// Two Unix stream sockets that are connected to each other.
   record SocketPair(Descriptor first, Descriptor second) implements AutoCloseable {
     @Override
@@ -50,7 +50,7 @@ final class Libc {
   private static final ThreadLocal<MemorySegment> ERRNO =
       ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
 
-  private Libc() {}
+  private UnixSocketCalls() {}
 
   private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options) {
     Linker linker = Linker.nativeLinker();
