@@ -31,7 +31,7 @@ public final class Admission {
   private static final int CHECKS_PER_CHANGE = 2;
 
   private final int maxPending;
-  private final TokenBucket notices = new TokenBucket(NOTICES_PER_SECOND);
+  private final PerSecondLimit notices = new PerSecondLimit(NOTICES_PER_SECOND);
   private final SourceTable accounts = new SourceTable();
   private final LinkCounts linkCounts = new LinkCounts();
   private SourceLimits limits;

@@ -13,7 +13,7 @@ final class SourceAccount {
   int delayed;
 
   /// The times at which the buckets for announces and for REJECTED frames are full again: see
-  /// [TokenBucket].
+  /// [PerSecondLimit].
   long announcesFullNs;
 
   long noticesFullNs;

@@ -11,7 +11,7 @@ import java.util.Set;
 /// @param delaying the limits over which a link is delayed
 public record SourceLimits(
     int maxPending, int maxLinks, int announcesPerSecond, int maxDelayed, Set<Refusal> delaying) {
-  TokenBucket announces() {
-    return new TokenBucket(announcesPerSecond);
+  PerSecondLimit announces() {
+    return new PerSecondLimit(announcesPerSecond);
   }
 }

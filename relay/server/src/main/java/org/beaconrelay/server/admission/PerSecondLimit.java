@@ -7,7 +7,7 @@ package org.beaconrelay.server.admission;
 /// **Thread:** immutable.
 ///
 /// @param perSecond tokens per second, and capacity; [#OFF] = unlimited
-record TokenBucket(int perSecond) {
+record PerSecondLimit(int perSecond) {
   static final int OFF = Integer.MAX_VALUE;
 
   private static final long SECOND_NS = 1_000_000_000L;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(Seeded.class)
-final class TokenBucketTest {
+final class PerSecondLimitTest {
   private static final long SECOND_NS = 1_000_000_000L;
 
   /// Clocks can start at any value and overflow.
@@ -19,7 +19,7 @@ final class TokenBucketTest {
   private long nowNs;
   private long fullNs;
 
-  private boolean take(TokenBucket bucket) {
+  private boolean take(PerSecondLimit bucket) {
     boolean has = bucket.has(fullNs, nowNs);
     if (has) {
       fullNs = bucket.afterTaking(fullNs, nowNs);
@@ -27,7 +27,7 @@ final class TokenBucketTest {
     return has;
   }
 
-  private int takeAll(TokenBucket bucket) {
+  private int takeAll(PerSecondLimit bucket) {
     int taken = 0;
     while (take(bucket)) {
       taken++;
@@ -43,7 +43,7 @@ final class TokenBucketTest {
   @ParameterizedTest
   @ValueSource(longs = {0, -5 * SECOND_NS, Long.MIN_VALUE, NEAR_OVERFLOW_NS})
   void grantsABurstAndThenTheRate(long startNs) {
-    TokenBucket bucket = new TokenBucket(200);
+    PerSecondLimit bucket = new PerSecondLimit(200);
     start(startNs);
     assertThat(takeAll(bucket)).isEqualTo(200);
     for (int second = 0; second < 3; second++) {
@@ -56,7 +56,7 @@ final class TokenBucketTest {
 
   @Test
   void holdsTheTokensOfOneSecondAtMost() {
-    TokenBucket bucket = new TokenBucket(3);
+    PerSecondLimit bucket = new PerSecondLimit(3);
     start(0);
     nowNs = 3600 * SECOND_NS;
     assertThat(takeAll(bucket)).isEqualTo(3);
@@ -64,7 +64,7 @@ final class TokenBucketTest {
 
   @Test
   void isFullAtTheReportedTime() {
-    TokenBucket bucket = new TokenBucket(10);
+    PerSecondLimit bucket = new PerSecondLimit(10);
     start(0);
     takeAll(bucket);
     nowNs = fullNs;
@@ -74,7 +74,7 @@ final class TokenBucketTest {
 
   @Test
   void isUnlimitedWhenOff() {
-    TokenBucket bucket = new TokenBucket(TokenBucket.OFF);
+    PerSecondLimit bucket = new PerSecondLimit(PerSecondLimit.OFF);
     start(7);
     for (int i = 0; i < 1_000_000; i++) {
       assertThat(take(bucket)).isTrue();
@@ -87,7 +87,7 @@ final class TokenBucketTest {
   void grantsTheSameAsAConventionalBucket(Random random) {
     for (int run = 0; run < 100; run++) {
       int perSecond = 1 << random.nextInt(10); // divides a second evenly enough
-      TokenBucket bucket = new TokenBucket(perSecond);
+      PerSecondLimit bucket = new PerSecondLimit(perSecond);
       start(random.nextLong());
       double tokens = perSecond;
       for (int step = 0; step < 1_000; step++) {
