@@ -8,7 +8,7 @@ import org.beaconrelay.server.rendezvous.KeyedHash;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.MatchResult;
 import org.beaconrelay.server.rendezvous.Rendezvous;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
@@ -47,14 +47,14 @@ public class RendezvousBenchmark extends RelayRole {
 
   @Benchmark
   public int withdraw() {
-    WaitingLink link = link(Role.BRIDGE, inputs[next++ & (INPUTS - 1)]);
+    WaitingEntry link = link(Role.BRIDGE, inputs[next++ & (INPUTS - 1)]);
     rendezvous.announce(link);
     rendezvous.withdraw(link);
     return rendezvous.waitingCount();
   }
 
-  private WaitingLink link(Role role, InfoHash infoHash) {
-    return new WaitingLink(
+  private WaitingEntry link(Role role, InfoHash infoHash) {
+    return new WaitingEntry(
         role, infoHash, BridgeTag.NONE, keyedHash.of(infoHash), () -> Liveness.ALIVE);
   }
 

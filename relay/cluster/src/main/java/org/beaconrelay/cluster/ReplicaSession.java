@@ -19,15 +19,15 @@ import org.beaconrelay.cluster.LinkMessage.Withdrawn;
 import org.beaconrelay.server.ReplicaLinks;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.replicas.Offer;
+import org.beaconrelay.server.replicas.OtherReplica;
 import org.beaconrelay.server.replicas.RemoteBridge;
-import org.beaconrelay.server.replicas.Replica;
 
 /// The connection to another member. Each side first sends all bridge links that wait at it, and
 /// then every change. A member's offers are valid until the connection ends, so nothing has to be
 /// repeated or compared.
 ///
 /// **Thread:** one that receives, one that sends, and any for the rest. **Owns:** its socket.
-final class ReplicaSession implements Replica {
+final class ReplicaSession implements OtherReplica {
   private static final long ALIVE_INTERVAL_MS = 500;
 
   /// After this time without a message, other members are preferred.

@@ -36,7 +36,7 @@ import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Histogram;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 import org.beaconrelay.server.replicas.Offers;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AllowedHashes;
@@ -264,7 +264,7 @@ public final class Relay implements AutoCloseable {
   }
 
   /// The histogram of a duration, summed over all shards.
-  public Histogram timing(Timing timing) {
+  public Histogram timing(ShardTiming timing) {
     Histogram sum = timing.newHistogram();
     shards.forEach(shard -> sum.addAll(shard.timings().get(timing)));
     return sum;
@@ -330,7 +330,7 @@ public final class Relay implements AutoCloseable {
       submit(
           shard,
           () -> {
-            shard.timings().get(Timing.LOOP_DELAY).record(System.nanoTime() - postedNs);
+            shard.timings().get(ShardTiming.LOOP_DELAY).record(System.nanoTime() - postedNs);
             question.accept(shard, answer);
           });
       asked.add(answer);

@@ -18,11 +18,11 @@ import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.rendezvous.RemoteRendezvous;
 import org.beaconrelay.server.rendezvous.Rendezvous;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
 import org.beaconrelay.server.replicas.RemoteBridge;
@@ -109,7 +109,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
   }
 
   /// See [RemoteRendezvous#collectTags].
-  void collectTags(WaitingLink link, Set<Integer> tags) {
+  void collectTags(WaitingEntry link, Set<Integer> tags) {
     remote.collectTags(link, tags);
   }
 
@@ -126,7 +126,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
   }
 
   @Override
-  public void open(WaitingLink brokerPlace, WaitingLink bridgePlace) {
+  public void open(WaitingEntry brokerPlace, WaitingEntry bridgePlace) {
     Waiting broker = (Waiting) brokerPlace.waiter();
     RemoteBridge bridge = (RemoteBridge) bridgePlace.waiter();
     long startNs = System.nanoTime();
@@ -199,7 +199,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       reset(fd);
     } else {
       counters.increment(Counter.HOPS_PAIRED);
-      timings.get(Timing.HOP).record(System.nanoTime() - startNs);
+      timings.get(ShardTiming.HOP).record(System.nanoTime() - startNs);
       place.accept(Pair.join(pairs, pairId, broker, new Hop(io, fd, budget::closeHop)));
     }
   }
@@ -250,7 +250,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       reset(fd);
       return;
     }
-    timings.get(Timing.WAIT).record(System.nanoTime() - bridge.link().phaseStartNs());
+    timings.get(ShardTiming.WAIT).record(System.nanoTime() - bridge.link().phaseStartNs());
     place.accept(Pair.join(pairs, pairId, bridge, new Hop(io, fd, budget::closeHop)));
   }
 

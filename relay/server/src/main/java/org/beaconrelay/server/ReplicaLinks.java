@@ -8,8 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.server.replicas.OtherReplica;
 import org.beaconrelay.server.replicas.RemoteBridge;
-import org.beaconrelay.server.replicas.Replica;
 import org.beaconrelay.server.replicas.Ticket;
 import org.beaconrelay.server.transport.Acceptor;
 
@@ -58,7 +58,7 @@ public final class ReplicaLinks {
   ///
   /// @param sinceNs when it began to wait, by [System#nanoTime]
   public RemoteBridge newBridge(
-      Replica replica, Ticket ticket, InfoHash infoHash, int tag, long sinceNs) {
+      OtherReplica replica, Ticket ticket, InfoHash infoHash, int tag, long sinceNs) {
     return new RemoteBridge(replica, ticket, infoHash, tag, router.hash(infoHash), sinceNs);
   }
 

@@ -22,7 +22,7 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkBudget;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.AccessRules;
 import org.beaconrelay.server.link.CaAccounts;
 import org.beaconrelay.server.link.CaTraffic;
@@ -45,12 +45,12 @@ import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.MatchResult;
 import org.beaconrelay.server.rendezvous.Rendezvous;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
 import org.beaconrelay.server.settings.RelaySettings;
@@ -279,8 +279,8 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   @Override
   public void list(InfoHash infoHash, Consumer<BridgeList> answer) {
     long hash = router.hash(infoHash);
-    WaitingLink key =
-        new WaitingLink(Role.BROKER, infoHash, BridgeTag.NONE, hash, () -> Liveness.GONE);
+    WaitingEntry key =
+        new WaitingEntry(Role.BROKER, infoHash, BridgeTag.NONE, hash, () -> Liveness.GONE);
     Shard owner = router.owner(hash);
     owner.execute(
         () -> {
@@ -293,7 +293,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
         });
   }
 
-  private BridgeList bridgesOf(WaitingLink key) {
+  private BridgeList bridgesOf(WaitingEntry key) {
     assert isOwnThread();
     Set<Integer> tags = new LinkedHashSet<>();
     rendezvous.collectTags(key, tags);
@@ -333,11 +333,11 @@ final class Shard implements Acceptor.Handler, LinkOwner {
       }
       settled =
           switch (rendezvous.announce(arriving.place())) {
-            case MatchResult.Paired(WaitingLink counterpart) ->
+            case MatchResult.Paired(WaitingEntry counterpart) ->
                 pair(arriving, (Waiting) counterpart.waiter());
-            case MatchResult.Waiting(WaitingLink displaced) -> {
+            case MatchResult.Waiting(WaitingEntry displaced) -> {
               if (displaced != null) {
-                linkOf(displaced).reject(Refusal.MAX_WAITING_PER_HASH.countedBy(counters));
+                linkOf(displaced).reject(LinkRefusal.MAX_WAITING_PER_HASH.countedBy(counters));
               }
               if (info.isEstablished()) {
                 arriving.park(waitNs, rendezvous.isQueued(arriving.place()));
@@ -365,8 +365,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     if (link.tryCountFor(team, arriving.role())) {
       return true;
     }
-    WaitingLink spare = rendezvous.spareCounterpart(arriving.place());
-    (spare == null ? link : linkOf(spare)).reject(Refusal.MAX_LINKS_OF_TEAM.countedBy(counters));
+    WaitingEntry spare = rendezvous.spareCounterpart(arriving.place());
+    (spare == null ? link : linkOf(spare))
+        .reject(LinkRefusal.MAX_LINKS_OF_TEAM.countedBy(counters));
     if (spare != null) {
       link.countFor(team);
     }
@@ -374,14 +375,14 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   }
 
   @Override
-  public void onWaitEnded(WaitingLink place, @Nullable Offer offer) {
+  public void onWaitEnded(WaitingEntry place, @Nullable Offer offer) {
     rendezvous.withdraw(place);
     if (offer != null) {
       Objects.requireNonNull(offers).withdraw(offer);
     }
   }
 
-  private static Link linkOf(WaitingLink place) {
+  private static Link linkOf(WaitingEntry place) {
     return ((Waiting) place.waiter()).link();
   }
 
@@ -403,8 +404,8 @@ final class Shard implements Acceptor.Handler, LinkOwner {
       return true;
     }
     long nowNs = System.nanoTime();
-    timings.get(Timing.WAIT).record(nowNs - counterpart.link().phaseStartNs());
-    timings.get(Timing.PAIRING).record(nowNs - arriving.link().phaseStartNs());
+    timings.get(ShardTiming.WAIT).record(nowNs - counterpart.link().phaseStartNs());
+    timings.get(ShardTiming.PAIRING).record(nowNs - arriving.link().phaseStartNs());
     place(Pair.join(pairTools, pairId, arriving, counterpart));
     return true;
   }

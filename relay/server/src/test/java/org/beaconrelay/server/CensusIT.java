@@ -18,7 +18,7 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.metrics.Histogram;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.TestLink;
@@ -201,14 +201,14 @@ final class CensusIT {
         TestPair pair = relay.pair()) {
       pair.exchange();
       relay.awaitLinks(3);
-      assertThat(relay.relay().timing(Timing.HANDSHAKE).count()).isEqualTo(3);
-      Histogram waits = relay.relay().timing(Timing.WAIT);
+      assertThat(relay.relay().timing(ShardTiming.HANDSHAKE).count()).isEqualTo(3);
+      Histogram waits = relay.relay().timing(ShardTiming.WAIT);
       assertThat(waits.count()).isEqualTo(1);
       assertThat(waits.sumNs()).isPositive();
-      assertThat(relay.relay().timing(Timing.PAIRING).count()).isEqualTo(1);
-      assertThat(relay.relay().timing(Timing.LOOP_DELAY).count()).isZero();
+      assertThat(relay.relay().timing(ShardTiming.PAIRING).count()).isEqualTo(1);
+      assertThat(relay.relay().timing(ShardTiming.LOOP_DELAY).count()).isZero();
       census(relay);
-      assertThat(relay.relay().timing(Timing.LOOP_DELAY).count()).isEqualTo(2); // shards
+      assertThat(relay.relay().timing(ShardTiming.LOOP_DELAY).count()).isEqualTo(2); // shards
       assertThat(waiting.source()).isNotNull();
     }
   }

@@ -8,14 +8,14 @@ import java.util.function.Consumer;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.server.replicas.OtherReplica;
 import org.beaconrelay.server.replicas.RemoteBridge;
-import org.beaconrelay.server.replicas.Replica;
 
 /// Two relays in the test's process that know each other's bridge links, without a cluster between
 /// them.
 record LinkedRelays(TestRelay one, TestRelay other) implements AutoCloseable {
   /// A relay as the other one sees it.
-  private static final class Neighbour implements Replica, Offers.Listener {
+  private static final class Neighbour implements OtherReplica, Offers.Listener {
     private final ReplicaLinks own;
     private final ReplicaLinks target;
     private final Map<Offer, RemoteBridge> told = new ConcurrentHashMap<>();

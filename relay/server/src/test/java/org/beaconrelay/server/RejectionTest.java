@@ -32,7 +32,7 @@ import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.rendezvous.KeyedHash;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.transport.CryptoThreads;
@@ -144,7 +144,7 @@ final class RejectionTest {
     public void list(InfoHash infoHash, Consumer<BridgeList> answer) {}
 
     @Override
-    public void onWaitEnded(WaitingLink place, @Nullable Offer offer) {}
+    public void onWaitEnded(WaitingEntry place, @Nullable Offer offer) {}
 
     @Override
     public void onClosed(Link link, CloseReason reason) {}

@@ -37,8 +37,8 @@ import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.server.replicas.OtherReplica;
 import org.beaconrelay.server.replicas.RemoteBridge;
-import org.beaconrelay.server.replicas.Replica;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AllowedHashes;
 import org.beaconrelay.server.settings.DataPath;
@@ -149,7 +149,7 @@ final class TeamBillIT {
 
   /// Tells one replica of the bridge links of another, as a cluster does.
   private record Neighbour(ReplicaLinks own, ReplicaLinks target, Map<Offer, RemoteBridge> told)
-      implements Replica, Offers.Listener {
+      implements OtherReplica, Offers.Listener {
     @Override
     public void onChange(Offer offer, boolean isWithdrawn) {
       if (isWithdrawn) {

@@ -62,9 +62,9 @@ public final class Admission {
   /// pending.
   ///
   /// @return the reason for a refusal, or null
-  public synchronized @Nullable Refusal admitUnidentified(LimitedLink link) {
+  public synchronized @Nullable LinkRefusal admitUnidentified(LimitedLink link) {
     if (pendingCount >= maxPending) {
-      return Refusal.MAX_PENDING;
+      return LinkRefusal.MAX_PENDING;
     }
     pendingCount++;
     link.pending = true;
@@ -75,10 +75,10 @@ public final class Admission {
   ///
   /// @param nowNs the time, by the same clock for all callers
   /// @return the reason for a refusal, or null
-  public synchronized @Nullable Refusal enter(LimitedLink link, long sourceHash, long nowNs) {
+  public synchronized @Nullable LinkRefusal enter(LimitedLink link, long sourceHash, long nowNs) {
     endPending(link); // it may be pending already, with an unknown source
     SourceAccount account = accountOf(sourceHash, nowNs);
-    Refusal refusal = refusalOf(link, account, nowNs);
+    LinkRefusal refusal = refusalOf(link, account, nowNs);
     if (refusal == null) {
       account.announcesFullNs = limits.announces().afterTaking(account.announcesFullNs, nowNs);
       if (!endDelay(link)) {
@@ -98,11 +98,11 @@ public final class Admission {
   ///
   /// @return false if the link has to be refused
   public synchronized boolean delay(
-      LimitedLink link, Refusal refusal, long sourceHash, long nowNs) {
+      LimitedLink link, LinkRefusal refusal, long sourceHash, long nowNs) {
     boolean isTooFast = limits.delaying().contains(refusal);
     if (link.delayed) {
       // It cannot wait in the kernel while the relay is busy, as a new link does.
-      return isTooFast || refusal == Refusal.MAX_PENDING;
+      return isTooFast || refusal == LinkRefusal.MAX_PENDING;
     }
     if (!isTooFast || delayedCount >= limits.maxDelayed()) {
       return false;
@@ -135,19 +135,19 @@ public final class Admission {
     link.account = account;
   }
 
-  private @Nullable Refusal refusalOf(LimitedLink link, SourceAccount account, long nowNs) {
+  private @Nullable LinkRefusal refusalOf(LimitedLink link, SourceAccount account, long nowNs) {
     if (pendingCount >= maxPending) {
-      return Refusal.MAX_PENDING;
+      return LinkRefusal.MAX_PENDING;
     }
     if (account.pending >= limits.maxPending()) {
-      return Refusal.MAX_PENDING_PER_ADDRESS;
+      return LinkRefusal.MAX_PENDING_PER_ADDRESS;
     }
     if (!link.delayed && account.links >= limits.maxLinks()) {
-      return Refusal.MAX_LINKS_PER_ADDRESS;
+      return LinkRefusal.MAX_LINKS_PER_ADDRESS;
     }
     return limits.announces().has(account.announcesFullNs, nowNs)
         ? null
-        : Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+        : LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS;
   }
 
   /// Admits a refused link for as long as it takes to send it a REJECTED frame, or returns false.
@@ -199,11 +199,11 @@ public final class Admission {
   ///
   /// @param pairedNs a limit that was lowered after this time does not end the pair
   /// @return the reason for a refusal, or null
-  public synchronized @Nullable Refusal countAgain(
+  public synchronized @Nullable LinkRefusal countAgain(
       LimitedLink bridge, long sourceHash, long pairedNs, long nowNs) {
     SourceAccount account = accountOf(sourceHash, nowNs);
     if (account.links >= limits.maxLinks() && (loweredNs == null || pairedNs - loweredNs > 0)) {
-      return Refusal.MAX_LINKS_PER_ADDRESS;
+      return LinkRefusal.MAX_LINKS_PER_ADDRESS;
     }
     addLink(account, bridge);
     return null;

@@ -10,7 +10,11 @@ import java.util.Set;
 /// @param maxDelayed links of all sources together: see [Admission#delay]; can be 0
 /// @param delaying the limits over which a link is delayed
 public record SourceLimits(
-    int maxPending, int maxLinks, int announcesPerSecond, int maxDelayed, Set<Refusal> delaying) {
+    int maxPending,
+    int maxLinks,
+    int announcesPerSecond,
+    int maxDelayed,
+    Set<LinkRefusal> delaying) {
   PerSecondLimit announces() {
     return new PerSecondLimit(announcesPerSecond);
   }

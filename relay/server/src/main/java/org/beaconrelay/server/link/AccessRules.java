@@ -3,7 +3,7 @@ package org.beaconrelay.server.link;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.admission.Admission;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
@@ -59,7 +59,7 @@ public final class AccessRules {
   ///
   /// @param delayedBy null if it is admitted or refused
   /// @param refusal null if it is admitted or delayed
-  record Verdict(@Nullable Refusal delayedBy, @Nullable RejectReason refusal) {
+  record Verdict(@Nullable LinkRefusal delayedBy, @Nullable RejectReason refusal) {
     static final Verdict ADMITTED = new Verdict(null, null);
   }
 
@@ -69,11 +69,11 @@ public final class AccessRules {
   /// @param mayWait whether the link has the time to ask again
   /// @param delayedBy the limit that it waits for already. It goes on with that, also if new links
   ///   are no longer delayed.
-  Verdict judge(Link link, boolean withinLimit, boolean mayWait, @Nullable Refusal delayedBy) {
+  Verdict judge(Link link, boolean withinLimit, boolean mayWait, @Nullable LinkRefusal delayedBy) {
     if (draining) {
       return new Verdict(null, RejectReason.DRAINING);
     }
-    Refusal refusal = withinLimit ? enter(link) : Refusal.MAX_LINKS;
+    LinkRefusal refusal = withinLimit ? enter(link) : LinkRefusal.MAX_LINKS;
     if (refusal == null) {
       return Verdict.ADMITTED;
     }
@@ -84,9 +84,9 @@ public final class AccessRules {
         : new Verdict(null, count(refusal));
   }
 
-  private @Nullable Refusal enter(Link link) {
+  private @Nullable LinkRefusal enter(Link link) {
     PackedAddress source = link.source();
-    Refusal denial = sources.refusalOf(source);
+    LinkRefusal denial = sources.refusalOf(source);
     return denial != null ? denial : admission.enter(link, hash(source), System.nanoTime());
   }
 
@@ -116,7 +116,8 @@ public final class AccessRules {
   /// The reason why an info_hash may not be announced, or null.
   @Nullable RejectReason refuse(InfoHash infoHash) {
     AllowedHashes allowed = access.allowedHashes();
-    return count(allowed == null || allowed.contains(infoHash) ? null : Refusal.ALLOW_HASH_FILE);
+    return count(
+        allowed == null || allowed.contains(infoHash) ? null : LinkRefusal.ALLOW_HASH_FILE);
   }
 
   /// Whether the open links of an info_hash have to end.
@@ -129,7 +130,7 @@ public final class AccessRules {
   ///
   /// @return whether it has done so
   public boolean rejectIfDenied(Link link) {
-    Refusal denial = sources.refusalOf(link.source());
+    LinkRefusal denial = sources.refusalOf(link.source());
     if (denial == null) {
       return false;
     }
@@ -149,7 +150,7 @@ public final class AccessRules {
   /// @return whether it has done so
   public boolean endIfRemoved(Link link) {
     if (link.phase() instanceof Waiting waiting && isRemoved(waiting.infoHash())) {
-      link.reject(Refusal.ALLOW_HASH_FILE.countedBy(counters));
+      link.reject(LinkRefusal.ALLOW_HASH_FILE.countedBy(counters));
       return true;
     }
     return link.phase() instanceof Paired paired
@@ -190,7 +191,7 @@ public final class AccessRules {
     return paired != null && sources.refusalOf(paired.source()) != null;
   }
 
-  private @Nullable RejectReason count(@Nullable Refusal refusal) {
+  private @Nullable RejectReason count(@Nullable LinkRefusal refusal) {
     return refusal == null ? null : refusal.countedBy(counters);
   }
 }

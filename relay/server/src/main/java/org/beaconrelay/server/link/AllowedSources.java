@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AddressRange;
@@ -21,13 +21,13 @@ public final class AllowedSources {
       return new Lists(access.allowFrom(), access.denyFrom());
     }
 
-    @Nullable Refusal refusalOf(PackedAddress source) {
+    @Nullable LinkRefusal refusalOf(PackedAddress source) {
       if (AddressRange.anyContains(denyFrom, source)) {
-        return Refusal.DENY_FROM;
+        return LinkRefusal.DENY_FROM;
       }
       return allowFrom.isEmpty() || AddressRange.anyContains(allowFrom, source)
           ? null
-          : Refusal.ALLOW_FROM;
+          : LinkRefusal.ALLOW_FROM;
     }
   }
 
@@ -68,7 +68,7 @@ public final class AllowedSources {
   }
 
   /// Why a source gets no new link and no new pair, or null.
-  @Nullable Refusal refusalOf(PackedAddress source) {
+  @Nullable LinkRefusal refusalOf(PackedAddress source) {
     return versions.latest().refusalOf(source);
   }
 

@@ -5,7 +5,7 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.beaconrelay.server.replicas.Offer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public interface LinkOwner {
   /// A link no longer waits: forget it.
   ///
   /// @param offer the offer that has told other replicas of the link, or null
-  void onWaitEnded(WaitingLink place, @Nullable Offer offer);
+  void onWaitEnded(WaitingEntry place, @Nullable Offer offer);
 
   void onClosed(Link link, CloseReason reason);
 

@@ -11,7 +11,7 @@ import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.protocol.ProofCheck;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.TcpInfo;
@@ -61,7 +61,7 @@ final class Opening implements Phase {
   private final OpeningTools opening;
   private final boolean withinLimit;
   private @Nullable ProxyReader proxyReader;
-  private @Nullable Refusal delayedBy;
+  private @Nullable LinkRefusal delayedBy;
   private @Nullable OuterTls tls;
   private @Nullable AnnounceReader announceReader;
   private @Nullable Challenge challenge;
@@ -177,7 +177,7 @@ final class Opening implements Phase {
       case ProxyHeader.Refused() when reader.isEmpty() && !link.syscalls().hasUnread(link.fd()) ->
           link.close(CloseReason.UNANNOUNCED); // a port check by a load balancer
       case ProxyHeader.Refused() -> {
-        Refusal.PROXY_PROTOCOL_FROM.countedBy(opening.counters());
+        LinkRefusal.PROXY_PROTOCOL_FROM.countedBy(opening.counters());
         link.reset(CloseReason.BAD_PROXY_HEADER);
       }
       case ProxyHeader.Complete(_, PackedAddress source, PackedAddress destination) -> {

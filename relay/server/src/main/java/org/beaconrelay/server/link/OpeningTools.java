@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.settings.RelaySettings;
@@ -64,7 +64,7 @@ public final class OpeningTools {
   }
 
   void recordHandshake(long durationNs) {
-    timings.get(Timing.HANDSHAKE).record(durationNs);
+    timings.get(ShardTiming.HANDSHAKE).record(durationNs);
   }
 
   // ---- outer TLS

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkBudget;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.admission.SourceLimits;
 import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.rendezvous.KeyedHash;
@@ -74,13 +74,13 @@ public record RelayTools(
         delayedRefusals(limits.delays()));
   }
 
-  private static Set<Refusal> delayedRefusals(DelaySettings delays) {
-    Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
+  private static Set<LinkRefusal> delayedRefusals(DelaySettings delays) {
+    Set<LinkRefusal> refusals = EnumSet.noneOf(LinkRefusal.class);
     if (delays.overPending()) {
-      refusals.add(Refusal.MAX_PENDING_PER_ADDRESS);
+      refusals.add(LinkRefusal.MAX_PENDING_PER_ADDRESS);
     }
     if (delays.overRate()) {
-      refusals.add(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+      refusals.add(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
     }
     return refusals;
   }

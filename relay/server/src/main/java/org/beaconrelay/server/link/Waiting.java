@@ -10,7 +10,7 @@ import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.Waiter;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
 import org.beaconrelay.watch.Readiness;
@@ -34,14 +34,14 @@ public final class Waiting implements Phase, Waiter {
   private static final int ENDING = Readiness.END_OF_STREAM | Readiness.HANG_UP | Readiness.ERROR;
 
   private final Link link;
-  private final WaitingLink place;
+  private final WaitingEntry place;
   private @Nullable Offer offer;
   private boolean parked;
   private boolean hasEarlyData;
 
   private Waiting(Link link, Announce announce, BridgeTag tag, long hash) {
     this.link = link;
-    this.place = new WaitingLink(announce.role(), announce.infoHash(), tag, hash, this);
+    this.place = new WaitingEntry(announce.role(), announce.infoHash(), tag, hash, this);
   }
 
   /// Begins the phase after the announce was accepted.
@@ -154,7 +154,7 @@ public final class Waiting implements Phase, Waiter {
   }
 
   /// The entry of the link in the table of waiting links.
-  public WaitingLink place() {
+  public WaitingEntry place() {
     return place;
   }
 

@@ -2,14 +2,14 @@ package org.beaconrelay.server.metrics;
 
 import java.util.stream.Stream;
 
-/// A histogram for each [Timing].
+/// A histogram for each [ShardTiming].
 ///
 /// **Thread:** as a [Histogram].
 public final class Timings {
   private final Histogram[] histograms =
-      Stream.of(Timing.values()).map(Timing::newHistogram).toArray(Histogram[]::new);
+      Stream.of(ShardTiming.values()).map(ShardTiming::newHistogram).toArray(Histogram[]::new);
 
-  public Histogram get(Timing timing) {
+  public Histogram get(ShardTiming timing) {
     return histograms[timing.ordinal()];
   }
 }

@@ -28,7 +28,7 @@ final class BrokerTurns {
 
   /// Where a link stands. It also serves as the key of a search.
   static final class Place {
-    private final WaitingLink link;
+    private final WaitingEntry link;
     private final long wantedTag;
     private final long source;
     private final long arrival;
@@ -36,7 +36,7 @@ final class BrokerTurns {
     /// The lowest is served first. Only the newest link of a source has one.
     private long turn = NO_TURN;
 
-    private Place(WaitingLink link, long wantedTag, long source, long arrival) {
+    private Place(WaitingEntry link, long wantedTag, long source, long arrival) {
       this.link = link;
       this.wantedTag = wantedTag;
       this.source = source;
@@ -44,10 +44,10 @@ final class BrokerTurns {
     }
   }
 
-  private record Choice(WaitingLink link, Liveness liveness, long turn) {}
+  private record Choice(WaitingEntry link, Liveness liveness, long turn) {}
 
   private static final Comparator<Place> BY_LINE =
-      Comparator.<Place, WaitingLink>comparing(place -> place.link, WaitingLink::compareInfoHash)
+      Comparator.<Place, WaitingEntry>comparing(place -> place.link, WaitingEntry::compareInfoHash)
           .thenComparingLong(place -> place.wantedTag);
   private static final Comparator<Place> BY_SOURCE =
       BY_LINE.thenComparingLong(place -> place.source);
@@ -62,7 +62,7 @@ final class BrokerTurns {
   /// Numbers arrivals and turns.
   private long lastNumber;
 
-  void add(WaitingLink broker) {
+  void add(WaitingEntry broker) {
     long wantedTag = broker.takesAnyBridge() ? ANY_BRIDGE : broker.tag();
     Place place = new Place(broker, wantedTag, broker.waiter().source(), ++lastNumber);
     // A link comes back if its hop to another replica has failed. Its turn had come, so it is next.
@@ -75,7 +75,7 @@ final class BrokerTurns {
   }
 
   /// Removes a link. Its source keeps its turn.
-  void remove(WaitingLink broker) {
+  void remove(WaitingEntry broker) {
     Place place = requireNonNull(broker.place);
     all.remove(place);
     if (place.turn != NO_TURN) {
@@ -88,7 +88,7 @@ final class BrokerTurns {
   }
 
   /// Sends the source of a link to the end of its line.
-  void endTurn(WaitingLink broker) {
+  void endTurn(WaitingEntry broker) {
     Place place = requireNonNull(broker.place);
     Place newest =
         requireNonNull(
@@ -98,7 +98,7 @@ final class BrokerTurns {
   }
 
   /// The link that a bridge link should be paired with, or null.
-  @Nullable WaitingLink next(WaitingLink bridge) {
+  @Nullable WaitingEntry next(WaitingEntry bridge) {
     Choice any = next(bridge, ANY_BRIDGE);
     Choice own = next(bridge, bridge.tag());
     Choice best = any == null || (own != null && BEST_FIRST.compare(own, any) < 0) ? own : any;
@@ -107,7 +107,7 @@ final class BrokerTurns {
 
   /// The first link of a line that is alive, or else the first suspect one. That counts as alive
   /// after [#MAX_SUSPECTS], or it would lose against the other line for ever, and block its own.
-  private @Nullable Choice next(WaitingLink bridge, long wantedTag) {
+  private @Nullable Choice next(WaitingEntry bridge, long wantedTag) {
     Place start = new Place(bridge, wantedTag, 0, 0);
     start.turn = Long.MIN_VALUE;
     Choice suspect = null;

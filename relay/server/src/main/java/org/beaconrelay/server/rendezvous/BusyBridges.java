@@ -35,7 +35,7 @@ final class BusyBridges {
     this.clockNs = clockNs;
   }
 
-  void onServed(WaitingLink bridge) {
+  void onServed(WaitingEntry bridge) {
     SequencedMap<Integer, Long> tags =
         servedNs.computeIfAbsent(bridge.infoHash(), _ -> new LinkedHashMap<>());
     tags.putLast(bridge.tag(), clockNs.getAsLong());
@@ -44,12 +44,12 @@ final class BusyBridges {
     }
   }
 
-  void onQueueEnded(WaitingLink broker) {
+  void onQueueEnded(WaitingEntry broker) {
     servedNs.remove(broker.infoHash());
   }
 
   /// See [Rendezvous#collectTags].
-  void collectTags(WaitingLink link, Set<Integer> tags) {
+  void collectTags(WaitingEntry link, Set<Integer> tags) {
     SequencedMap<Integer, Long> served = servedNs.get(link.infoHash());
     if (served != null) {
       long nowNs = clockNs.getAsLong();

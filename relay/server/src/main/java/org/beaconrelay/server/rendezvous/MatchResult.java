@@ -8,10 +8,10 @@ public sealed interface MatchResult {
   /// The link waits for a counterpart.
   ///
   /// @param displaced the waiting link that was removed because of the limit, or null
-  record Waiting(@Nullable WaitingLink displaced) implements MatchResult {}
+  record Waiting(@Nullable WaitingEntry displaced) implements MatchResult {}
 
   /// The link is paired. Its counterpart no longer waits.
-  record Paired(WaitingLink counterpart) implements MatchResult {}
+  record Paired(WaitingEntry counterpart) implements MatchResult {}
 
   /// The link is rejected.
   record Rejected(RejectReason reason) implements MatchResult {}

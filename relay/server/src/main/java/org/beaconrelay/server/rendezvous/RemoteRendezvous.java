@@ -17,7 +17,7 @@ public final class RemoteRendezvous {
     /// Pairs a broker link here with a bridge link elsewhere. Neither is in a table any more. If it
     /// fails, the broker link has to announce again, and [#putBack] is called if the bridge link
     /// may still wait.
-    void open(WaitingLink broker, WaitingLink bridge);
+    void open(WaitingEntry broker, WaitingEntry bridge);
 
     /// Calls [#retry] after a moment.
     void retryLater();
@@ -26,7 +26,7 @@ public final class RemoteRendezvous {
   private final Rendezvous local;
   private final Hops hops;
   private final WaitingTable bridges = new WaitingTable();
-  private Set<WaitingLink> unmatched = new HashSet<>();
+  private Set<WaitingEntry> unmatched = new HashSet<>();
 
   public RemoteRendezvous(Rendezvous local, Hops hops) {
     this.local = local;
@@ -35,21 +35,21 @@ public final class RemoteRendezvous {
 
   /// Adds a bridge link that waits at another replica.
   ///
-  /// @param bridge its [WaitingLink#waiter] is a [RemoteWaiter]
-  public void add(WaitingLink bridge) {
+  /// @param bridge its [WaitingEntry#waiter] is a [RemoteWaiter]
+  public void add(WaitingEntry bridge) {
     bridges.add(bridge);
     match(bridge);
   }
 
   /// Removes a bridge link. Does nothing if it is not in the table.
-  public void remove(WaitingLink bridge) {
+  public void remove(WaitingEntry bridge) {
     if (bridge.isWaiting()) {
       bridges.remove(bridge);
     }
   }
 
   /// Adds a bridge link again that could not be reached. It is matched later.
-  public void putBack(WaitingLink bridge) {
+  public void putBack(WaitingEntry bridge) {
     if (!((RemoteWaiter) bridge.waiter()).isWithdrawn()) {
       bridges.add(bridge);
       if (local.hasBroker(bridge)) {
@@ -61,7 +61,7 @@ public final class RemoteRendezvous {
   /// Opens a hop if a link that waits has a counterpart. Call it when a broker link begins to wait.
   ///
   /// @param link a broker link here, or a bridge link elsewhere
-  public void match(WaitingLink link) {
+  public void match(WaitingEntry link) {
     if (!link.isWaiting() || local.isDraining()) {
       return;
     }
@@ -72,8 +72,8 @@ public final class RemoteRendezvous {
     }
   }
 
-  private void matchBroker(WaitingLink broker) {
-    WaitingLink bridge = best(broker);
+  private void matchBroker(WaitingEntry broker) {
+    WaitingEntry bridge = best(broker);
     if (bridge == null) {
       return;
     }
@@ -86,8 +86,8 @@ public final class RemoteRendezvous {
     }
   }
 
-  private void matchBridge(WaitingLink bridge) {
-    WaitingLink broker =
+  private void matchBridge(WaitingEntry bridge) {
+    WaitingEntry broker =
         bridge.waiter().liveness() == Liveness.GONE ? null : local.takeBroker(bridge);
     if (broker != null) {
       bridges.remove(bridge);
@@ -98,7 +98,7 @@ public final class RemoteRendezvous {
   }
 
   /// The replica of the bridge link cannot be reached at the moment.
-  private void matchLater(WaitingLink link) {
+  private void matchLater(WaitingEntry link) {
     if (unmatched.isEmpty()) {
       hops.retryLater();
     }
@@ -107,7 +107,7 @@ public final class RemoteRendezvous {
 
   /// Retries the links that could not be matched.
   public void retry() {
-    Set<WaitingLink> links = unmatched;
+    Set<WaitingEntry> links = unmatched;
     unmatched = new HashSet<>();
     links.forEach(this::match);
   }
@@ -115,11 +115,13 @@ public final class RemoteRendezvous {
   /// Of the bridge links that suit a broker, the newest of the liveliest. It compares times,
   /// because the table is in the order of arrival here, and a new replica learns of links in any
   /// order.
-  private @Nullable WaitingLink best(WaitingLink broker) {
-    WaitingLink first = bridges.newest(broker);
-    WaitingLink best = null;
+  private @Nullable WaitingEntry best(WaitingEntry broker) {
+    WaitingEntry first = bridges.newest(broker);
+    WaitingEntry best = null;
     Liveness bestLiveness = Liveness.GONE;
-    for (WaitingLink each = first; each != null; each = WaitingTable.nextOlderBefore(first, each)) {
+    for (WaitingEntry each = first;
+        each != null;
+        each = WaitingTable.nextOlderBefore(first, each)) {
       if (each.suits(broker)) {
         Liveness liveness = each.waiter().liveness();
         if (best == null
@@ -133,12 +135,12 @@ public final class RemoteRendezvous {
     return best;
   }
 
-  private static long sinceNs(WaitingLink link) {
+  private static long sinceNs(WaitingEntry link) {
     return ((RemoteWaiter) link.waiter()).sinceNs();
   }
 
   /// See [Rendezvous#collectTags].
-  public void collectTags(WaitingLink link, Set<Integer> tags) {
+  public void collectTags(WaitingEntry link, Set<Integer> tags) {
     bridges.collectTags(link, tags);
   }
 

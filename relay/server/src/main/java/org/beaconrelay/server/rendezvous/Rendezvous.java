@@ -38,18 +38,18 @@ public final class Rendezvous {
   }
 
   /// Finds a counterpart for a link, or adds it to the waiting links.
-  public MatchResult announce(WaitingLink arriving) {
+  public MatchResult announce(WaitingEntry arriving) {
     if (draining) {
       return new MatchResult.Rejected(RejectReason.DRAINING);
     }
     boolean isBridge = arriving.role() == Role.BRIDGE;
-    WaitingLink counterpart = isBridge ? takeBroker(arriving) : takeBridge(arriving);
+    WaitingEntry counterpart = isBridge ? takeBroker(arriving) : takeBridge(arriving);
     if (counterpart != null) {
       return new MatchResult.Paired(counterpart);
     }
     WaitingTable waiting = tableOf(arriving);
-    WaitingLink newest = waiting.newest(arriving);
-    WaitingLink displaced = null;
+    WaitingEntry newest = waiting.newest(arriving);
+    WaitingEntry displaced = null;
     if (newest != null && WaitingTable.count(newest) >= (isBridge ? maxBridges : maxBrokers)) {
       displaced = WaitingTable.oldest(newest);
       withdraw(displaced);
@@ -61,22 +61,23 @@ public final class Rendezvous {
     return new MatchResult.Waiting(displaced);
   }
 
-  private WaitingTable tableOf(WaitingLink link) {
+  private WaitingTable tableOf(WaitingEntry link) {
     return link.role() == Role.BRIDGE ? bridges : brokers;
   }
 
   /// Removes the bridge link that a broker link would be paired with; null if there is none.
-  private @Nullable WaitingLink takeBridge(WaitingLink broker) {
-    WaitingLink bridge = liveliest(bridges.newest(broker), broker);
+  private @Nullable WaitingEntry takeBridge(WaitingEntry broker) {
+    WaitingEntry bridge = liveliest(bridges.newest(broker), broker);
     if (bridge != null) {
       withdraw(bridge);
     }
     return bridge;
   }
 
-  private static @Nullable WaitingLink liveliest(@Nullable WaitingLink newest, WaitingLink link) {
-    WaitingLink suspect = null;
-    for (WaitingLink each = newest;
+  private static @Nullable WaitingEntry liveliest(
+      @Nullable WaitingEntry newest, WaitingEntry link) {
+    WaitingEntry suspect = null;
+    for (WaitingEntry each = newest;
         each != null;
         each = WaitingTable.nextOlderBefore(newest, each)) {
       switch (each.suits(link) ? each.waiter().liveness() : Liveness.GONE) {
@@ -93,8 +94,8 @@ public final class Rendezvous {
   /// Removes the broker link that a bridge link would be paired with.
   ///
   /// @return null if there is none
-  @Nullable WaitingLink takeBroker(WaitingLink bridge) {
-    WaitingLink broker = draining ? null : turns.next(bridge);
+  @Nullable WaitingEntry takeBroker(WaitingEntry bridge) {
+    WaitingEntry broker = draining ? null : turns.next(bridge);
     if (broker != null) {
       if (isQueued(broker)) {
         busy.onServed(bridge);
@@ -106,32 +107,32 @@ public final class Rendezvous {
   }
 
   /// Whether a broker link waits here that a bridge link could be paired with.
-  boolean hasBroker(WaitingLink bridge) {
+  boolean hasBroker(WaitingEntry bridge) {
     return !draining && turns.next(bridge) != null;
   }
 
   /// The oldest link of the other role that waits for the info_hash of `arriving`, if it is not the
   /// only one.
-  public @Nullable WaitingLink spareCounterpart(WaitingLink arriving) {
-    WaitingLink newest = (arriving.role() == Role.BRIDGE ? brokers : bridges).newest(arriving);
+  public @Nullable WaitingEntry spareCounterpart(WaitingEntry arriving) {
+    WaitingEntry newest = (arriving.role() == Role.BRIDGE ? brokers : bridges).newest(arriving);
     return newest == null || WaitingTable.count(newest) < 2 ? null : WaitingTable.oldest(newest);
   }
 
   /// Whether a link is a broker link, and more than [#QUEUE_LENGTH] of its info_hash wait.
-  public boolean isQueued(WaitingLink link) {
-    WaitingLink newest = link.role() == Role.BROKER ? brokers.newest(link) : null;
+  public boolean isQueued(WaitingEntry link) {
+    WaitingEntry newest = link.role() == Role.BROKER ? brokers.newest(link) : null;
     return newest != null && WaitingTable.count(newest) > QUEUE_LENGTH;
   }
 
   /// Adds the tags of the waiting and the busy bridges with the info_hash of `link`, up to the size
   /// of a list.
-  public void collectTags(WaitingLink link, Set<Integer> tags) {
+  public void collectTags(WaitingEntry link, Set<Integer> tags) {
     bridges.collectTags(link, tags);
     busy.collectTags(link, tags);
   }
 
   /// Removes a link. Does nothing if it does not wait.
-  public void withdraw(WaitingLink link) {
+  public void withdraw(WaitingEntry link) {
     if (link.isWaiting()) {
       boolean wasQueued = isQueued(link);
       tableOf(link).remove(link);

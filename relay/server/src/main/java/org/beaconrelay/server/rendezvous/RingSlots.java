@@ -14,16 +14,16 @@ final class RingSlots {
 
   private static final int INITIAL_SLOTS = 8;
 
-  private @Nullable WaitingLink[] newest = new WaitingLink[INITIAL_SLOTS];
+  private @Nullable WaitingEntry[] newest = new WaitingEntry[INITIAL_SLOTS];
   private int count;
 
   /// The entry for the info_hash of `link`, or null.
-  @Nullable WaitingLink get(WaitingLink link) {
+  @Nullable WaitingEntry get(WaitingEntry link) {
     return newest[slotOf(link)];
   }
 
   /// Makes a link the entry for its info_hash.
-  void put(WaitingLink link) {
+  void put(WaitingEntry link) {
     int slot = slotOf(link);
     count += newest[slot] == null ? 1 : 0;
     newest[slot] = link;
@@ -33,7 +33,7 @@ final class RingSlots {
   }
 
   /// Removes the entry for the info_hash of `link`, which must be there.
-  void remove(WaitingLink link) {
+  void remove(WaitingEntry link) {
     removeSlot(slotOf(link));
     count--;
     if (newest.length > INITIAL_SLOTS && count * 8 < newest.length) {
@@ -42,10 +42,10 @@ final class RingSlots {
   }
 
   /// The slot of the info_hash of `link`, or the free slot where it belongs.
-  private int slotOf(WaitingLink link) {
+  private int slotOf(WaitingEntry link) {
     int mask = newest.length - 1;
     int slot = link.slotHash() & mask;
-    WaitingLink there = newest[slot];
+    WaitingEntry there = newest[slot];
     while (there != null && !there.isForSameAs(link)) {
       slot = (slot + 1) & mask;
       there = newest[slot];
@@ -61,7 +61,7 @@ final class RingSlots {
     newest[hole] = null;
     while (true) {
       next = (next + 1) & mask;
-      WaitingLink link = newest[next];
+      WaitingEntry link = newest[next];
       if (link == null) {
         return;
       }
@@ -76,9 +76,9 @@ final class RingSlots {
   }
 
   private void resize(int slots) {
-    @Nullable WaitingLink[] before = newest;
-    newest = new WaitingLink[slots];
-    for (WaitingLink link : before) {
+    @Nullable WaitingEntry[] before = newest;
+    newest = new WaitingEntry[slots];
+    for (WaitingEntry link : before) {
       if (link != null) {
         newest[slotOf(link)] = link;
       }

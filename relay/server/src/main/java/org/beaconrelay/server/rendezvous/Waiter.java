@@ -1,6 +1,6 @@
 package org.beaconrelay.server.rendezvous;
 
-/// The owner of a [WaitingLink].
+/// The owner of a [WaitingEntry].
 public interface Waiter {
   /// The current state of the connection. Called when a counterpart is looked for.
   Liveness liveness();

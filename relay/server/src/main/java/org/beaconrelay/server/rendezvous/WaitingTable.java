@@ -15,32 +15,32 @@ final class WaitingTable {
   private int linkCount;
 
   /// The newest waiting link with the same info_hash as `link`, or null.
-  @Nullable WaitingLink newest(WaitingLink link) {
+  @Nullable WaitingEntry newest(WaitingEntry link) {
     return slotsOf(link).get(link);
   }
 
   /// The number of links in the ring of `newest`.
-  static int count(WaitingLink newest) {
+  static int count(WaitingEntry newest) {
     return newest.ringSize;
   }
 
   /// The oldest link in the ring of `newest`.
-  static WaitingLink oldest(WaitingLink newest) {
+  static WaitingEntry oldest(WaitingEntry newest) {
     return inRing(newest.newer); // the ring is closed
   }
 
   /// Adds a link as the newest of its info_hash.
-  void add(WaitingLink link) {
+  void add(WaitingEntry link) {
     assert !link.isWaiting();
     link.waiter().beforeTableChange();
     RingSlots slots = slotsOf(link);
-    WaitingLink newestSoFar = slots.get(link);
+    WaitingEntry newestSoFar = slots.get(link);
     if (newestSoFar == null) {
       link.older = link;
       link.newer = link;
       link.ringSize = 1;
     } else {
-      WaitingLink oldest = oldest(newestSoFar);
+      WaitingEntry oldest = oldest(newestSoFar);
       link.older = newestSoFar;
       link.newer = oldest;
       newestSoFar.newer = link;
@@ -52,9 +52,9 @@ final class WaitingTable {
   }
 
   /// Removes a link, which must be waiting.
-  void remove(WaitingLink link) {
-    WaitingLink older = inRing(link.older);
-    WaitingLink newer = inRing(link.newer);
+  void remove(WaitingEntry link) {
+    WaitingEntry older = inRing(link.older);
+    WaitingEntry newer = inRing(link.newer);
     link.waiter().beforeTableChange();
     RingSlots slots = slotsOf(link);
     if (older == link) {
@@ -62,8 +62,8 @@ final class WaitingTable {
     } else {
       older.newer = newer;
       newer.older = older;
-      WaitingLink newestSoFar = inRing(slots.get(link));
-      WaitingLink newestNow = newestSoFar == link ? older : newestSoFar;
+      WaitingEntry newestSoFar = inRing(slots.get(link));
+      WaitingEntry newestNow = newestSoFar == link ? older : newestSoFar;
       newestNow.ringSize = newestSoFar.ringSize - 1;
       slots.put(newestNow);
     }
@@ -74,9 +74,9 @@ final class WaitingTable {
 
   /// Adds the tags of the links with the info_hash of `link`, newer links first, until there are
   /// enough for a [BridgeList].
-  void collectTags(WaitingLink link, Set<Integer> tags) {
-    WaitingLink first = newest(link);
-    for (WaitingLink each = first;
+  void collectTags(WaitingEntry link, Set<Integer> tags) {
+    WaitingEntry first = newest(link);
+    for (WaitingEntry each = first;
         each != null && tags.size() < BridgeList.MAX_TAGS;
         each = nextOlderBefore(first, each)) {
       // Asking for the liveness can be a system call.
@@ -87,7 +87,7 @@ final class WaitingTable {
   }
 
   /// The next older link in the ring of `newest`, or null if `link` is the oldest.
-  static @Nullable WaitingLink nextOlderBefore(@Nullable WaitingLink newest, WaitingLink link) {
+  static @Nullable WaitingEntry nextOlderBefore(@Nullable WaitingEntry newest, WaitingEntry link) {
     return link.older == newest ? null : link.older;
   }
 
@@ -95,7 +95,7 @@ final class WaitingTable {
     return linkCount;
   }
 
-  private RingSlots slotsOf(WaitingLink link) {
+  private RingSlots slotsOf(WaitingEntry link) {
     int index = link.slotHash() >>> (Integer.SIZE - PART_BITS);
     RingSlots part = parts[index];
     if (part == null) {
@@ -105,7 +105,7 @@ final class WaitingTable {
     return part;
   }
 
-  private static WaitingLink inRing(@Nullable WaitingLink link) {
+  private static WaitingEntry inRing(@Nullable WaitingEntry link) {
     if (link == null) {
       throw new IllegalStateException("not waiting");
     }

@@ -1,6 +1,6 @@
 package org.beaconrelay.server.replicas;
 
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 
 /// A bridge link that waits here, and that other replicas may pair with a broker.
 ///
@@ -8,4 +8,4 @@ import org.beaconrelay.server.rendezvous.WaitingLink;
 ///
 /// @param place its entry in the table of waiting links
 /// @param sinceNs when it began to wait, by [System#nanoTime]
-public record Offer(Ticket ticket, WaitingLink place, long sinceNs) {}
+public record Offer(Ticket ticket, WaitingEntry place, long sinceNs) {}

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.jspecify.annotations.Nullable;
 
 /// All bridge links that wait at this relay.
@@ -31,7 +31,7 @@ public final class Offers {
   /// Offers a link that has begun to wait.
   ///
   /// @param sinceNs when it began to wait, by [System#nanoTime]
-  public Offer add(WaitingLink place, long sinceNs) {
+  public Offer add(WaitingEntry place, long sinceNs) {
     Offer offer = new Offer(Ticket.random(random), place, sinceNs);
     offers.put(offer.ticket().id(), offer);
     listener.onChange(offer, false);

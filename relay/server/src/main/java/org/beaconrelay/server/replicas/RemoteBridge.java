@@ -5,29 +5,29 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.RemoteWaiter;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 
 /// A bridge link that waits at another replica.
 ///
 /// **Thread:** the thread of the shard that pairs links of its info_hash.
 public final class RemoteBridge implements RemoteWaiter {
-  private final Replica replica;
+  private final OtherReplica replica;
   private final Ticket ticket;
   private final long sinceNs;
-  private final WaitingLink place;
+  private final WaitingEntry place;
   private boolean withdrawn;
 
   /// @param hash the keyed hash of `infoHash`
   /// @param sinceNs when it began to wait, by this process's [System#nanoTime]
   public RemoteBridge(
-      Replica replica, Ticket ticket, InfoHash infoHash, int tag, long hash, long sinceNs) {
+      OtherReplica replica, Ticket ticket, InfoHash infoHash, int tag, long hash, long sinceNs) {
     this.replica = replica;
     this.ticket = ticket;
     this.sinceNs = sinceNs;
-    this.place = new WaitingLink(Role.BRIDGE, infoHash, BridgeTag.of(tag), hash, this);
+    this.place = new WaitingEntry(Role.BRIDGE, infoHash, BridgeTag.of(tag), hash, this);
   }
 
-  public Replica replica() {
+  public OtherReplica replica() {
     return replica;
   }
 
@@ -36,7 +36,7 @@ public final class RemoteBridge implements RemoteWaiter {
   }
 
   /// Its entry in the table of remote links.
-  public WaitingLink place() {
+  public WaitingEntry place() {
     return place;
   }
 

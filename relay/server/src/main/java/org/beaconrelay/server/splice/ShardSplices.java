@@ -10,8 +10,8 @@ import org.beaconrelay.server.settings.DataPath;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.time.Deadlines;
-import org.beaconrelay.server.transport.Alarm;
 import org.beaconrelay.server.transport.EventLoop;
+import org.beaconrelay.server.transport.LoopTimer;
 
 /// The splices of a shard: their shared objects, their counters, and the timers that resume flows
 /// which do not wait for a socket.
@@ -25,8 +25,8 @@ public final class ShardSplices {
   private static final long PAUSE_NS = 1_000_000;
 
   private final Deadlines deadlines;
-  private final Alarm pauseEnd;
-  private final Alarm rateTick;
+  private final LoopTimer pauseEnd;
+  private final LoopTimer rateTick;
   private final Deadline trimDue = new Deadline(this::trimPipes);
   private final SpliceEngine engine;
   private int openPairs;
@@ -42,8 +42,8 @@ public final class ShardSplices {
       WorkMeter meter,
       Consumer<Throwable> onBug) {
     this.deadlines = deadlines;
-    this.pauseEnd = new Alarm(loop, this::endPauses, onBug);
-    this.rateTick = new Alarm(loop, this::runRates, onBug);
+    this.pauseEnd = new LoopTimer(loop, this::endPauses, onBug);
+    this.rateTick = new LoopTimer(loop, this::runRates, onBug);
 
     boolean copy = engineSettings.dataPath() == DataPath.COPY;
     Runnable nextRound = this::runQueue;

@@ -1,8 +1,8 @@
 package org.beaconrelay.server.time;
 
 import java.util.function.Consumer;
-import org.beaconrelay.server.transport.Alarm;
 import org.beaconrelay.server.transport.EventLoop;
+import org.beaconrelay.server.transport.LoopTimer;
 
 /// The clock and the deadlines of a shard. The event loop wakes up only when a deadline is due.
 ///
@@ -15,12 +15,12 @@ public final class Deadlines {
   private static final int BATCH = 128;
 
   private final DeadlineWheel wheel = new DeadlineWheel(clockNs());
-  private final Alarm wakeUp;
+  private final LoopTimer wakeUp;
   private long wakeUpNs = DeadlineWheel.NEVER;
 
   /// @param onBug receives exceptions of actions, which are defects
   public Deadlines(EventLoop loop, Consumer<Throwable> onBug) {
-    this.wakeUp = new Alarm(loop, this::onWakeUp, onBug);
+    this.wakeUp = new LoopTimer(loop, this::onWakeUp, onBug);
   }
 
   /// The clock of all shards, in nanoseconds since an arbitrary time in this process.

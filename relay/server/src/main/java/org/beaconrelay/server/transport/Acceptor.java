@@ -57,7 +57,7 @@ public final class Acceptor implements ReadyListener {
   private final EventLoop loop;
   private final Handler intake;
   private final InetSocketAddress address;
-  private final Alarm pauseEnd;
+  private final LoopTimer pauseEnd;
   private @Nullable Watch watch;
   private boolean closed;
 
@@ -67,7 +67,7 @@ public final class Acceptor implements ReadyListener {
     this.loop = loop;
     this.intake = intake;
     this.address = socket.address(listenFd);
-    this.pauseEnd = new Alarm(loop, () -> watchFor(Readiness.READABLE), intake::onBug);
+    this.pauseEnd = new LoopTimer(loop, () -> watchFor(Readiness.READABLE), intake::onBug);
   }
 
   /// Starts to accept. Call it on the loop's thread.

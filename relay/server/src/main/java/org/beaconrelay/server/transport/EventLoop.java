@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
 
-/// A thread that watches descriptors and runs actions. For delayed actions, use an [Alarm].
+/// A thread that watches descriptors and runs actions. For delayed actions, use a [LoopTimer].
 public interface EventLoop extends Executor {
   /// Watches a descriptor. Call it on the loop's own thread.
   ///

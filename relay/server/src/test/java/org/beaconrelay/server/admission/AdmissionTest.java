@@ -18,15 +18,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class AdmissionTest {
   private static final int OFF = Integer.MAX_VALUE;
   private static final long SECOND_NS = 1_000_000_000L;
-  private static final Set<Refusal> TOO_FAST =
-      Set.of(Refusal.MAX_PENDING_PER_ADDRESS, Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+  private static final Set<LinkRefusal> TOO_FAST =
+      Set.of(LinkRefusal.MAX_PENDING_PER_ADDRESS, LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
   private static final long ONE = 17;
   private static final long OTHER = 4711;
 
   private Admission admission = new Admission(OFF, new SourceLimits(OFF, OFF, OFF, 0, TOO_FAST));
   private long nowNs = Long.MAX_VALUE - 3;
 
-  private @Nullable Refusal enter(LimitedLink link, long source) {
+  private @Nullable LinkRefusal enter(LimitedLink link, long source) {
     return admission.enter(link, source, nowNs);
   }
 
@@ -36,9 +36,9 @@ final class AdmissionTest {
     return link;
   }
 
-  private @Nullable Refusal refusal(long source) {
+  private @Nullable LinkRefusal refusal(long source) {
     LimitedLink link = new LimitedLink();
-    Refusal refusal = enter(link, source);
+    LinkRefusal refusal = enter(link, source);
     leave(link);
     return refusal;
   }
@@ -54,14 +54,14 @@ final class AdmissionTest {
 
     assertThat(admission.countAgain(new LimitedLink(), ONE, nowNs - 1, nowNs + 2)).isNull();
     assertThat(admission.countAgain(new LimitedLink(), ONE, nowNs + 1, nowNs + 2))
-        .isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
+        .isEqualTo(LinkRefusal.MAX_LINKS_PER_ADDRESS);
   }
 
   @Test
   void refillsAtANewAnnounceRate() {
     admission.use(new SourceLimits(OFF, OFF, 1, 0, TOO_FAST), nowNs);
     enters(ONE);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
     admission.use(new SourceLimits(OFF, OFF, 1000, 0, TOO_FAST), nowNs);
     nowNs += SECOND_NS / 1000;
     enters(ONE);
@@ -70,13 +70,13 @@ final class AdmissionTest {
   @Test
   void delaysBoundedNumbersOfLinksInAllAndOfOneSource() {
     admission = new Admission(OFF, new SourceLimits(OFF, OFF, OFF, 4, TOO_FAST));
-    Refusal tooFast = Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+    LinkRefusal tooFast = LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS;
     LimitedLink first = new LimitedLink();
     assertThat(admission.delay(first, tooFast, 1, 0)).isTrue();
     assertThat(admission.delay(new LimitedLink(), tooFast, 1, 0)).isTrue();
     assertThat(admission.delay(new LimitedLink(), tooFast, 1, 0)).isFalse();
-    assertThat(admission.delay(new LimitedLink(), Refusal.MAX_PENDING, 2, 0)).isFalse();
-    assertThat(admission.delay(first, Refusal.MAX_PENDING, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), LinkRefusal.MAX_PENDING, 2, 0)).isFalse();
+    assertThat(admission.delay(first, LinkRefusal.MAX_PENDING, 1, 0)).isTrue();
     assertThat(admission.delay(new LimitedLink(), tooFast, 2, 0)).isTrue();
     assertThat(admission.delay(new LimitedLink(), tooFast, 3, 0)).isTrue();
     assertThat(admission.delay(new LimitedLink(), tooFast, 4, 0)).isFalse();
@@ -87,18 +87,19 @@ final class AdmissionTest {
   @Test
   void oneLimitCanDelayWhileTheOtherRejects() {
     admission =
-        new Admission(OFF, new SourceLimits(1, OFF, 1, 4, Set.of(Refusal.MAX_PENDING_PER_ADDRESS)));
-    Refusal overRate = Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+        new Admission(
+            OFF, new SourceLimits(1, OFF, 1, 4, Set.of(LinkRefusal.MAX_PENDING_PER_ADDRESS)));
+    LinkRefusal overRate = LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS;
     LimitedLink delayed = new LimitedLink();
     assertThat(admission.delay(new LimitedLink(), overRate, ONE, nowNs)).isFalse();
-    assertThat(admission.delay(delayed, Refusal.MAX_PENDING_PER_ADDRESS, ONE, nowNs)).isTrue();
+    assertThat(admission.delay(delayed, LinkRefusal.MAX_PENDING_PER_ADDRESS, ONE, nowNs)).isTrue();
     assertThat(admission.delay(delayed, overRate, ONE, nowNs)).isFalse();
   }
 
   @Test
   void aDelayedLinkKeepsItsPlaceWhileItTriesAgain() {
     admission = new Admission(OFF, new SourceLimits(1, 2, OFF, 1, TOO_FAST));
-    Refusal tooFast = Refusal.MAX_PENDING_PER_ADDRESS;
+    LinkRefusal tooFast = LinkRefusal.MAX_PENDING_PER_ADDRESS;
     LimitedLink slow = enters(ONE);
     LimitedLink delayed = new LimitedLink();
     assertThat(admission.delay(delayed, tooFast, ONE, nowNs)).isTrue();
@@ -118,7 +119,7 @@ final class AdmissionTest {
   @Test
   void aDelayedLinkThatIsRejectedLeavesTheAccountOfItsSource() {
     admission = new Admission(OFF, new SourceLimits(1, OFF, OFF, 1, TOO_FAST));
-    Refusal tooFast = Refusal.MAX_PENDING_PER_ADDRESS;
+    LinkRefusal tooFast = LinkRefusal.MAX_PENDING_PER_ADDRESS;
     enters(ONE);
     LimitedLink delayed = new LimitedLink();
     assertThat(admission.delay(delayed, tooFast, ONE, nowNs)).isTrue();
@@ -156,7 +157,7 @@ final class AdmissionTest {
       leave(bridge);
     }
     List<LimitedLink> waiting = List.of(enters(ONE), enters(ONE));
-    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
 
     nowNs += SECOND_NS - 1;
     for (LimitedLink bridge : waiting) {
@@ -164,7 +165,7 @@ final class AdmissionTest {
     }
     enters(ONE);
     enters(ONE);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
     assertThat(admission.mostLinksOfOneSource()).isEqualTo(2);
   }
 
@@ -175,7 +176,7 @@ final class AdmissionTest {
     nowNs += SECOND_NS;
     enters(ONE);
     boolean _ = admission.release(bridge, SECOND_NS, nowNs);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
   }
 
   @Test
@@ -183,16 +184,16 @@ final class AdmissionTest {
     admission = new Admission(OFF, new SourceLimits(2, OFF, OFF, 0, TOO_FAST));
     LimitedLink first = enters(ONE);
     LimitedLink second = enters(ONE);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_PENDING_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.MAX_PENDING_PER_ADDRESS);
     assertThat(refusal(OTHER)).isNull();
 
     admission.endPending(first);
     LimitedLink third = enters(ONE);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_PENDING_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.MAX_PENDING_PER_ADDRESS);
     leave(second); // without having announced
     leave(first);
     enters(ONE);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_PENDING_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.MAX_PENDING_PER_ADDRESS);
     assertThat(admission.pendingCount()).isEqualTo(2);
     leave(third);
     assertThat(refusal(ONE)).isNull();
@@ -203,7 +204,7 @@ final class AdmissionTest {
     admission = new Admission(2, new SourceLimits(OFF, OFF, OFF, 0, TOO_FAST));
     LimitedLink first = enters(ONE);
     enters(OTHER);
-    assertThat(refusal(3)).isEqualTo(Refusal.MAX_PENDING);
+    assertThat(refusal(3)).isEqualTo(LinkRefusal.MAX_PENDING);
     admission.endPending(first);
     assertThat(refusal(3)).isNull();
   }
@@ -215,7 +216,7 @@ final class AdmissionTest {
     LimitedLink second = enters(ONE);
     admission.endPending(first);
     admission.endPending(second);
-    assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.MAX_LINKS_PER_ADDRESS);
     assertThat(refusal(OTHER)).isNull();
     leave(second);
     assertThat(refusal(ONE)).isNull();
@@ -227,11 +228,11 @@ final class AdmissionTest {
     for (int i = 0; i < 10; i++) {
       assertThat(refusal(ONE)).isNull(); // closed links count, too
     }
-    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
     assertThat(refusal(OTHER)).isNull();
     nowNs += SECOND_NS / 10;
     assertThat(refusal(ONE)).isNull();
-    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
   }
 
   @Test
@@ -239,7 +240,7 @@ final class AdmissionTest {
     admission = new Admission(OFF, new SourceLimits(OFF, 1, 10, 0, TOO_FAST));
     LimitedLink only = enters(ONE);
     for (int i = 0; i < 100; i++) {
-      assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
+      assertThat(refusal(ONE)).isEqualTo(LinkRefusal.MAX_LINKS_PER_ADDRESS);
     }
     leave(only);
     assertThat(refusal(ONE)).isNull();
@@ -315,7 +316,7 @@ final class AdmissionTest {
     nowNs += SECOND_NS;
     assertThat(admission.forget(nowNs)).isFalse();
     assertThat(admission.sourceCount()).isOne();
-    assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
+    assertThat(refusal(ONE)).isEqualTo(LinkRefusal.MAX_LINKS_PER_ADDRESS);
     leave(again);
   }
 
@@ -330,7 +331,7 @@ final class AdmissionTest {
     }
     assertThat(refusal(10L * Admission.MAX_IDLE_ACCOUNTS - 1))
         .as("the latest source")
-        .isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+        .isEqualTo(LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS);
   }
 
   /// Works during a flood without a timer.
@@ -371,13 +372,13 @@ final class AdmissionTest {
           Counted counted = model.computeIfAbsent(source, _ -> new Counted());
           int pending = model.values().stream().mapToInt(each -> each.pending).sum();
           LimitedLink link = new LimitedLink();
-          Refusal refusal = enter(link, source);
+          LinkRefusal refusal = enter(link, source);
           if (pending >= maxPending) {
-            assertThat(refusal).isEqualTo(Refusal.MAX_PENDING);
+            assertThat(refusal).isEqualTo(LinkRefusal.MAX_PENDING);
           } else if (counted.pending >= maxPendingPerSource) {
-            assertThat(refusal).isEqualTo(Refusal.MAX_PENDING_PER_ADDRESS);
+            assertThat(refusal).isEqualTo(LinkRefusal.MAX_PENDING_PER_ADDRESS);
           } else if (counted.links >= maxLinksPerSource) {
-            assertThat(refusal).isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
+            assertThat(refusal).isEqualTo(LinkRefusal.MAX_LINKS_PER_ADDRESS);
           } else {
             assertThat(refusal).isNull();
             counted.links++;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AddressRange;
@@ -35,9 +35,9 @@ final class AllowedSourcesTest {
   @Test
   void anotherChangeDoesNotPostponeTheEnd() {
     sources.use(DENYING, 0);
-    assertThat(sources.refusalOf(SOURCE)).isEqualTo(Refusal.DENY_FROM);
+    assertThat(sources.refusalOf(SOURCE)).isEqualTo(LinkRefusal.DENY_FROM);
     sources.use(ALLOWING_OTHERS, 50);
-    assertThat(sources.refusalOf(SOURCE)).isEqualTo(Refusal.ALLOW_FROM);
+    assertThat(sources.refusalOf(SOURCE)).isEqualTo(LinkRefusal.ALLOW_FROM);
     assertThat(mayStayAt(99)).isTrue();
     assertThat(mayStayAt(100)).isFalse();
   }

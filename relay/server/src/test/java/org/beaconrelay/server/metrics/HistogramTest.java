@@ -35,21 +35,21 @@ final class HistogramTest {
   void addsDurations() {
     Timings one = new Timings();
     Timings other = new Timings();
-    Histogram sum = Timing.WAIT.newHistogram();
-    one.get(Timing.WAIT).record(1_000_000);
-    other.get(Timing.WAIT).record(2_000_000);
-    other.get(Timing.PAIRING).record(3);
-    sum.addAll(one.get(Timing.WAIT));
-    sum.addAll(other.get(Timing.WAIT));
+    Histogram sum = ShardTiming.WAIT.newHistogram();
+    one.get(ShardTiming.WAIT).record(1_000_000);
+    other.get(ShardTiming.WAIT).record(2_000_000);
+    other.get(ShardTiming.PAIRING).record(3);
+    sum.addAll(one.get(ShardTiming.WAIT));
+    sum.addAll(other.get(ShardTiming.WAIT));
     assertThat(sum.count()).isEqualTo(2);
     assertThat(sum.sumNs()).isEqualTo(3_000_000);
-    assertThat(other.get(Timing.PAIRING).count()).isEqualTo(1);
-    assertThat(other.get(Timing.HANDSHAKE).count()).isZero();
+    assertThat(other.get(ShardTiming.PAIRING).count()).isEqualTo(1);
+    assertThat(other.get(ShardTiming.HANDSHAKE).count()).isZero();
   }
 
   @ParameterizedTest
   @EnumSource
-  void hasAscendingBounds(Timing timing) {
+  void hasAscendingBounds(ShardTiming timing) {
     Histogram made = timing.newHistogram();
     assertThat(IntStream.range(0, made.buckets()).mapToObj(made::boundNs))
         .isSorted()

@@ -24,11 +24,11 @@ final class BrokerTurnsTest {
   private final Rendezvous rendezvous = new Rendezvous(256, Integer.MAX_VALUE, () -> nowNs);
   private int systemCalls;
 
-  private WaitingLink waiting(long source, Liveness liveness) {
+  private WaitingEntry waiting(long source, Liveness liveness) {
     return waiting(source, liveness, BridgeTag.NONE);
   }
 
-  private WaitingLink waiting(long source, Liveness liveness, BridgeTag tag) {
+  private WaitingEntry waiting(long source, Liveness liveness, BridgeTag tag) {
     Waiter waiter =
         new Waiter() {
           @Override
@@ -42,23 +42,23 @@ final class BrokerTurnsTest {
             return source;
           }
         };
-    WaitingLink broker = new WaitingLink(Role.BROKER, INFO_HASH, tag, 0, waiter);
+    WaitingEntry broker = new WaitingEntry(Role.BROKER, INFO_HASH, tag, 0, waiter);
     assertThat(rendezvous.announce(broker)).isEqualTo(new MatchResult.Waiting(null));
     return broker;
   }
 
-  private WaitingLink served() {
-    WaitingLink bridge = new WaitingLink(Role.BRIDGE, INFO_HASH, TAG, 0, () -> Liveness.ALIVE);
+  private WaitingEntry served() {
+    WaitingEntry bridge = new WaitingEntry(Role.BRIDGE, INFO_HASH, TAG, 0, () -> Liveness.ALIVE);
     return ((MatchResult.Paired) rendezvous.announce(bridge)).counterpart();
   }
 
   @Test
   void aSourceThatKeepsAnnouncingGetsEverySecondBridge() {
     IntStream.range(0, 1_000).forEach(_ -> waiting(GREEDY, Liveness.ALIVE));
-    List<WaitingLink> modest =
+    List<WaitingEntry> modest =
         IntStream.range(0, 10).mapToObj(_ -> waiting(MODEST, Liveness.ALIVE)).toList();
-    for (WaitingLink expected : modest.reversed()) {
-      WaitingLink newest = waiting(GREEDY, Liveness.ALIVE);
+    for (WaitingEntry expected : modest.reversed()) {
+      WaitingEntry newest = waiting(GREEDY, Liveness.ALIVE);
       assertThat(served()).isSameAs(newest);
       assertThat(served()).isSameAs(expected);
     }
@@ -68,9 +68,9 @@ final class BrokerTurnsTest {
   @ValueSource(ints = {0, 1})
   void aBrokerWhoseHopFailsKeepsItsTurn(int olderLinks) {
     IntStream.range(0, olderLinks).forEach(_ -> waiting(MODEST, Liveness.ALIVE));
-    WaitingLink modest = waiting(MODEST, Liveness.ALIVE);
-    WaitingLink greedy = waiting(GREEDY, Liveness.ALIVE);
-    WaitingLink remote = new WaitingLink(Role.BRIDGE, INFO_HASH, TAG, 0, () -> Liveness.ALIVE);
+    WaitingEntry modest = waiting(MODEST, Liveness.ALIVE);
+    WaitingEntry greedy = waiting(GREEDY, Liveness.ALIVE);
+    WaitingEntry remote = new WaitingEntry(Role.BRIDGE, INFO_HASH, TAG, 0, () -> Liveness.ALIVE);
     assertThat(rendezvous.takeBroker(remote)).isSameAs(modest);
 
     assertThat(rendezvous.announce(modest)).isEqualTo(new MatchResult.Waiting(null));
@@ -82,14 +82,14 @@ final class BrokerTurnsTest {
   @Test
   void suspectLinksDoNotBlockTheBrokersThatAskForATag() {
     IntStream.range(0, 1_000).forEach(_ -> waiting(GREEDY, Liveness.SUSPECT, TAG));
-    WaitingLink modest = waiting(MODEST, Liveness.ALIVE, TAG);
+    WaitingEntry modest = waiting(MODEST, Liveness.ALIVE, TAG);
     IntStream.range(0, 1_000).forEach(_ -> waiting(GREEDY, Liveness.ALIVE));
     assertThat(List.of(served(), served(), served())).contains(modest);
   }
 
   @Test
   void aSearchAsksForFewOfManySuspectLinks() {
-    List<WaitingLink> suspects =
+    List<WaitingEntry> suspects =
         IntStream.range(0, 10_000).mapToObj(source -> waiting(source, Liveness.SUSPECT)).toList();
     assertThat(served()).isSameAs(suspects.getFirst());
     assertThat(systemCalls).isEqualTo(BrokerTurns.MAX_SUSPECTS);
@@ -98,7 +98,7 @@ final class BrokerTurnsTest {
   private Set<Integer> listed() {
     Set<Integer> tags = new HashSet<>();
     rendezvous.collectTags(
-        new WaitingLink(Role.BROKER, INFO_HASH, BridgeTag.LIST, 0, () -> Liveness.ALIVE), tags);
+        new WaitingEntry(Role.BROKER, INFO_HASH, BridgeTag.LIST, 0, () -> Liveness.ALIVE), tags);
     return tags;
   }
 

@@ -22,7 +22,7 @@ final class RendezvousModel {
 
   /// A link that has announced.
   private static final class Endpoint implements Waiter {
-    private final WaitingLink link;
+    private final WaitingEntry link;
     private final BridgeTag tag;
     private final long source;
     private Liveness liveness = Liveness.ALIVE;
@@ -31,7 +31,7 @@ final class RendezvousModel {
       this.source = source;
       this.tag = tag;
       this.link =
-          new WaitingLink(
+          new WaitingEntry(
               role, new InfoHash(infoHash, 0, 0, 0), tag, HASHES[infoHash % HASHES.length], this);
     }
 
@@ -164,7 +164,7 @@ final class RendezvousModel {
         && (broker.tag.equals(BridgeTag.NONE) || broker.tag.value() == bridge.tag.value());
   }
 
-  private void checkList(WaitingLink key, List<Endpoint> there) {
+  private void checkList(WaitingEntry key, List<Endpoint> there) {
     Set<Integer> listed = new HashSet<>();
     rendezvous.collectTags(key, listed);
     Set<Integer> expected = new HashSet<>();
@@ -212,7 +212,7 @@ final class RendezvousModel {
   }
 
   private void drain() {
-    Set<WaitingLink> expected = new HashSet<>();
+    Set<WaitingEntry> expected = new HashSet<>();
     for (List<Endpoint> there : waiting) {
       there.forEach(endpoint -> expected.add(endpoint.link));
       past.addAll(there);

@@ -36,7 +36,7 @@ final class ReplicasModel {
   /// A link, seen by the replica that holds it.
   private final class Link implements Waiter {
     private final Node node;
-    private final WaitingLink place;
+    private final WaitingEntry place;
     private final BridgeTag tag;
     private final long sinceMs = nowMs;
     private boolean open = true;
@@ -45,7 +45,7 @@ final class ReplicasModel {
     Link(Node node, Role role, int infoHash, BridgeTag tag) {
       this.tag = tag;
       this.node = node;
-      this.place = new WaitingLink(role, new InfoHash(infoHash, 0, 0, 0), tag, infoHash, this);
+      this.place = new WaitingEntry(role, new InfoHash(infoHash, 0, 0, 0), tag, infoHash, this);
     }
 
     @Override
@@ -62,14 +62,14 @@ final class ReplicasModel {
   private final class Remote implements RemoteWaiter {
     private final Link link;
     private final Stream stream;
-    private final WaitingLink place;
+    private final WaitingEntry place;
     private boolean withdrawn;
 
     Remote(Link link, Stream stream) {
       this.link = link;
       this.stream = stream;
       this.place =
-          new WaitingLink(
+          new WaitingEntry(
               Role.BRIDGE, link.place.infoHash(), link.tag, link.place.slotHash(), this);
     }
 
@@ -164,7 +164,7 @@ final class ReplicasModel {
 
     void announce(Link link) {
       switch (local.announce(link.place)) {
-        case MatchResult.Paired(WaitingLink found) -> join(link, (Link) found.waiter());
+        case MatchResult.Paired(WaitingEntry found) -> join(link, (Link) found.waiter());
         case MatchResult.Waiting _ -> {
           if (link.place.role() == Role.BROKER) {
             remote.match(link.place);
@@ -197,7 +197,7 @@ final class ReplicasModel {
     }
 
     @Override
-    public void open(WaitingLink brokerPlace, WaitingLink bridgePlace) {
+    public void open(WaitingEntry brokerPlace, WaitingEntry bridgePlace) {
       Link broker = (Link) brokerPlace.waiter();
       Remote bridge = (Remote) bridgePlace.waiter();
       Link target = bridge.link;

@@ -14,9 +14,9 @@ import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.settings.DataPath;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.time.Deadlines;
-import org.beaconrelay.server.transport.Alarm;
 import org.beaconrelay.server.transport.EventLoop;
 import org.beaconrelay.server.transport.EventLoops;
+import org.beaconrelay.server.transport.LoopTimer;
 import org.beaconrelay.server.transport.Transport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,8 +48,8 @@ final class ShardSplicesTest {
               new WorkMeter(() -> {}),
               onBug);
       loop.beforeEachPoll(() -> polls++);
-      Alarm event =
-          new Alarm(loop, () -> roundsUntilEvent.complete(pollsBeforeRound.size()), onBug);
+      LoopTimer event =
+          new LoopTimer(loop, () -> roundsUntilEvent.complete(pollsBeforeRound.size()), onBug);
       loop.execute(() -> keepBusy(splices.engine().runQueue(), event));
       assertThat(roundsUntilEvent.get()).isGreaterThanOrEqualTo(ROUNDS);
       loop.execute(
@@ -62,7 +62,7 @@ final class ShardSplicesTest {
     assertThat(new HashSet<>(pollsBeforeRound).size()).isEqualTo(pollsBeforeRound.size());
   }
 
-  private void keepBusy(RunQueue queue, Alarm event) {
+  private void keepBusy(RunQueue queue, LoopTimer event) {
     pollsBeforeRound.add(polls);
     if (pollsBeforeRound.size() == ROUNDS) {
       event.set(1);

@@ -44,7 +44,7 @@ public final class DeadlineGate {
             frames ->
                 frames
                     .map(StackWalker.StackFrame::getClassName)
-                    .dropWhile(name -> !name.equals(Alarm.class.getName()))
+                    .dropWhile(name -> !name.equals(LoopTimer.class.getName()))
                     .skip(1)
                     .limit(1)
                     .anyMatch(Deadlines.class.getName()::equals));
@@ -59,7 +59,7 @@ public final class DeadlineGate {
 
     @Override
     public Watch watch(int fd, int readiness, ReadyListener listener) {
-      boolean isGated = listener instanceof Alarm && isCalledByDeadlines();
+      boolean isGated = listener instanceof LoopTimer && isCalledByDeadlines();
       return loop.watch(fd, readiness, isGated ? new GatedAlarm(loop, listener) : listener);
     }
 

@@ -16,10 +16,10 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.LoopStatus;
 import org.beaconrelay.server.Relay;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.metrics.Counter;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 
 /// The metrics of a relay, in addition to [ProcessMetrics], and what they are read from.
 public record RelayMetrics(
@@ -44,7 +44,7 @@ public record RelayMetrics(
               "beacon_limited_links_total",
               "limit",
               "Links that a limit rejected or closed.",
-              now -> Sample.each(Refusal.values(), limit -> now.relay.count(limit.counter()))),
+              now -> Sample.each(LinkRefusal.values(), limit -> now.relay.count(limit.counter()))),
           count(
               "beacon_untold_links_total",
               "Links that a limit closed without REJECTED, to save a TLS handshake.",
@@ -150,16 +150,16 @@ public record RelayMetrics(
           timing(
               "beacon_handshake_seconds",
               "Time from accept to the complete ANNOUNCE, including outer TLS and proof.",
-              Timing.HANDSHAKE),
-          timing("beacon_wait_seconds", "Time from WAITING to PAIRED.", Timing.WAIT),
+              ShardTiming.HANDSHAKE),
+          timing("beacon_wait_seconds", "Time from WAITING to PAIRED.", ShardTiming.WAIT),
           timing(
               "beacon_pairing_seconds",
               "Time from the second link's complete ANNOUNCE until both were sent PAIRED.",
-              Timing.PAIRING),
+              ShardTiming.PAIRING),
           timing(
               "beacon_event_loop_delay_seconds",
               "Delay of a new task on an event loop, measured every 5 s and at each scrape.",
-              Timing.LOOP_DELAY),
+              ShardTiming.LOOP_DELAY),
           gauge(
               "beacon_event_loops",
               "Event loops, each with one thread.",
@@ -226,7 +226,7 @@ public record RelayMetrics(
           timing(
               "beacon_hop_seconds",
               "Time from a match with a bridge at another replica to PAIRED.",
-              Timing.HOP),
+              ShardTiming.HOP),
           gauge(
               "beacon_certificate_expiry_timestamp_seconds",
               "",
@@ -282,7 +282,7 @@ public record RelayMetrics(
     return counter(key, doc, now -> now.relay.count(counter));
   }
 
-  private static Metric<RelayMetrics> timing(String key, String doc, Timing timing) {
+  private static Metric<RelayMetrics> timing(String key, String doc, ShardTiming timing) {
     return Metric.histogram(key, doc, now -> now.relay.timing(timing));
   }
 }

@@ -31,7 +31,7 @@ import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Histogram;
-import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.ShardTiming;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +104,7 @@ public record RelayStatusPages(
             "failures",
             failures.lastHour(),
             "timings",
-            each(Timing.values(), timing -> json(relay.timing(timing))),
+            each(ShardTiming.values(), timing -> json(relay.timing(timing))),
             "restart_pending",
             service.isRestartPending(),
             "not_applied",

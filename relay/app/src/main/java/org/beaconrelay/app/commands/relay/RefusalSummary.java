@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.threads.Failures;
 import org.beaconrelay.base.threads.Waits;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.metrics.Counter;
 
 /// The warning that says how many links each limit has rejected. It comes the first time within
@@ -24,7 +24,7 @@ final class RefusalSummary {
   private final ToLongFunction<Counter> counts;
   private final Consumer<String> reporter;
   private final LongSupplier clockNs;
-  private final Map<Refusal, Long> reported = new EnumMap<>(Refusal.class);
+  private final Map<LinkRefusal, Long> reported = new EnumMap<>(LinkRefusal.class);
   private long reportedWithoutReply;
   private long reportedNs;
   private long periodStartNs;
@@ -71,19 +71,19 @@ final class RefusalSummary {
 
   private long unreportedCount() {
     long unreported = 0;
-    for (Refusal refusal : Refusal.values()) {
+    for (LinkRefusal refusal : LinkRefusal.values()) {
       unreported += newCount(refusal);
     }
     return unreported;
   }
 
-  private long newCount(Refusal refusal) {
+  private long newCount(LinkRefusal refusal) {
     return counts.applyAsLong(refusal.counter()) - reported.getOrDefault(refusal, 0L);
   }
 
   private void report(long nowNs) {
     StringJoiner parts = new StringJoiner(", ");
-    for (Refusal refusal : Refusal.values()) {
+    for (LinkRefusal refusal : LinkRefusal.values()) {
       long count = newCount(refusal);
       if (count > 0) {
         parts.add("%d by %s".formatted(count, label(refusal)));
@@ -102,7 +102,7 @@ final class RefusalSummary {
   }
 
   /// The name of the option that is the cause.
-  static String label(Refusal refusal) {
+  static String label(LinkRefusal refusal) {
     return Enums.word(refusal).replace('_', '-');
   }
 }

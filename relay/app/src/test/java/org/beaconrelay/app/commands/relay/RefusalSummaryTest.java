@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.metrics.Counter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,7 +84,7 @@ final class RefusalSummaryTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MAX_LINKS_OF_TEAM") // a field of the list
-  void callsEachLimitByItsOption(Refusal refusal) {
+  void callsEachLimitByItsOption(LinkRefusal refusal) {
     assertThat(RelayOptions.ALL.own())
         .extracting(Option::key)
         .contains(RefusalSummary.label(refusal));

@@ -17,7 +17,7 @@ import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Programs;
 import org.beaconrelay.app.fixtures.Traffic;
-import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.rendezvous.WaitingEntry;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
@@ -41,7 +41,7 @@ final class NoTraceIT {
   private static final String OF_LINKS =
       "org\\.beaconrelay\\.(server\\.link\\.(Link|Opening|Waiting|Paired|Pair|LinkRecord|Challenge)"
           + "|server\\.proof\\.(ShownCertificates|CertificatePair|VerifiedCertificates\\$Entry)"
-          + "|server\\.rendezvous\\.(WaitingLink)"
+          + "|server\\.rendezvous\\.(WaitingEntry)"
           + "|server\\.splice\\.(Splice|SpliceEnd|Flow|Pump)"
           + "|server\\.transport\\.(AnnounceReader|ProofReader|OuterTls)"
           + "|protocol\\.(Announce|InfoHash|Proof|AnnounceCheck\\$Complete))";
@@ -176,7 +176,7 @@ final class NoTraceIT {
       long socketsBefore = sockets(relay);
       traffic.run(ROUNDS);
       try (TestLink _ = traffic.waiting()) {
-        assertThat(classesOfLinks(relay)).contains(WaitingLink.class.getName());
+        assertThat(classesOfLinks(relay)).contains(WaitingEntry.class.getName());
       }
       // The one more is where the JVM now listens for jcmd.
       Patience.until(

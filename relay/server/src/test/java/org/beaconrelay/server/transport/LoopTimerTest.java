@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A real timer on a real event loop.
-final class AlarmTest {
+final class LoopTimerTest {
   private static final long DELAY_NS = 200_000;
 
   private final EventLoops loops = Transport.EPOLL.start(1);
@@ -24,11 +24,11 @@ final class AlarmTest {
     loops.close();
   }
 
-  private Alarm alarm(Runnable action) {
-    return new Alarm(loop, action, bugs::add);
+  private LoopTimer alarm(Runnable action) {
+    return new LoopTimer(loop, action, bugs::add);
   }
 
-  private Alarm alarm() {
+  private LoopTimer alarm() {
     return alarm(() -> timesNs.add(System.nanoTime()));
   }
 
@@ -48,7 +48,7 @@ final class AlarmTest {
 
   @Test
   void firesOnceAndNotEarly() throws InterruptedException {
-    Alarm alarm = alarm();
+    LoopTimer alarm = alarm();
     long setNs = System.nanoTime();
     await(() -> alarm.set(DELAY_NS));
     Long rungNs = timesNs.poll(10, TimeUnit.SECONDS);
@@ -60,7 +60,7 @@ final class AlarmTest {
 
   @Test
   void firesEachTimeItIsSet() throws InterruptedException {
-    Alarm alarm = alarm();
+    LoopTimer alarm = alarm();
     for (int i = 0; i < 100; i++) {
       await(() -> alarm.set(DELAY_NS));
       awaitRing();
@@ -71,7 +71,7 @@ final class AlarmTest {
 
   @Test
   void firesAtTheLastSetTime() throws InterruptedException {
-    Alarm alarm = alarm();
+    LoopTimer alarm = alarm();
     await(() -> alarm.set(TimeUnit.HOURS.toNanos(1)));
     await(() -> alarm.set(DELAY_NS));
     awaitRing();
@@ -83,7 +83,7 @@ final class AlarmTest {
   @Test
   void reportsABugAndContinues() throws InterruptedException {
     AssertionError bug = new AssertionError("thrown by the test");
-    Alarm alarm =
+    LoopTimer alarm =
         alarm(
             () -> {
               throw bug;
@@ -98,8 +98,8 @@ final class AlarmTest {
   @Test
   void releasesItsDescriptor() throws InterruptedException {
     int before = ProcessFigures.ofThis().openKernelObjects();
-    Alarm neverSet = alarm();
-    Alarm pending = alarm();
+    LoopTimer neverSet = alarm();
+    LoopTimer pending = alarm();
     await(() -> pending.set(TimeUnit.HOURS.toNanos(1)));
     assertThat(ProcessFigures.ofThis().openKernelObjects()).isEqualTo(before + 2);
     await(neverSet::close);

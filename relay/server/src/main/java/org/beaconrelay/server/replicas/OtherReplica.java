@@ -6,7 +6,7 @@ import org.beaconrelay.server.rendezvous.Liveness;
 /// Another replica, whose waiting bridge links this relay knows.
 ///
 /// **Thread:** any.
-public interface Replica {
+public interface OtherReplica {
   /// Where it accepts hops.
   InetSocketAddress hopAddress();
 

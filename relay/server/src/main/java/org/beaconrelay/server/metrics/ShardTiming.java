@@ -1,7 +1,7 @@
 package org.beaconrelay.server.metrics;
 
 /// The durations that a shard measures, none of them in the data plane.
-public enum Timing {
+public enum ShardTiming {
   /// From accept to the whole ANNOUNCE, outer TLS and proof included.
   HANDSHAKE(Bounds.SHORT),
   /// From WAITING to PAIRED, for paired links only.
@@ -31,7 +31,7 @@ public enum Timing {
   @SuppressWarnings("ImmutableEnumChecker") // never modified
   private final long[] boundsNs;
 
-  Timing(long[] boundsNs) {
+  ShardTiming(long[] boundsNs) {
     this.boundsNs = boundsNs;
   }
 

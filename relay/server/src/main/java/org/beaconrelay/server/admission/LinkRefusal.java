@@ -6,7 +6,7 @@ import org.beaconrelay.server.metrics.Counters;
 
 /// The operator's limit or list that refused a link. The endpoint receives a less specific
 /// [RejectReason], so that it does not learn the configuration of the relay.
-public enum Refusal {
+public enum LinkRefusal {
   /// The relay has reached its limit on open links.
   MAX_LINKS(RejectReason.RELAY_FULL, Counter.REFUSED_MAX_LINKS),
   /// The relay has reached its limit on links that have not announced yet.
@@ -34,7 +34,7 @@ public enum Refusal {
   private final RejectReason reason;
   private final Counter counter;
 
-  Refusal(RejectReason reason, Counter counter) {
+  LinkRefusal(RejectReason reason, Counter counter) {
     this.reason = reason;
     this.counter = counter;
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// (see [SleepingLoops]).
 ///
 /// **Thread:** the loop's, except the constructor. **Owns:** a descriptor.
-public final class Alarm implements ReadyListener {
+public final class LoopTimer implements ReadyListener {
   /// Short, because it can replace a time that the action has set.
   private static final long RETRY_NS = 10_000_000;
 
@@ -27,7 +27,7 @@ public final class Alarm implements ReadyListener {
 
   /// @param onBug receives exceptions of the action, which are defects. The action then runs again.
   /// @throws IllegalStateException if no descriptor is left
-  public Alarm(EventLoop loop, Runnable action, Consumer<Throwable> onBug) {
+  public LoopTimer(EventLoop loop, Runnable action, Consumer<Throwable> onBug) {
     this.loop = loop;
     this.action = action;
     this.onBug = onBug;

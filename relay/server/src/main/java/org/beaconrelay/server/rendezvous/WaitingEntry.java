@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The links of one info_hash form a ring from newest to oldest. The table refers to the newest.
 ///
 /// **Thread:** shard-confined.
-public final class WaitingLink {
+public final class WaitingEntry {
   private final boolean isBroker; // smaller than a reference to a Role
 
   // The info_hash as plain fields, which saves an object for each of many waiting links.
@@ -28,8 +28,8 @@ public final class WaitingLink {
   private final Waiter waiter;
 
   // The neighbours in the ring while the link waits. WaitingTable and Rendezvous use them.
-  @Nullable WaitingLink older;
-  @Nullable WaitingLink newer;
+  @Nullable WaitingEntry older;
+  @Nullable WaitingEntry newer;
 
   /// The number of links in the ring. Only the newest link has a valid value.
   int ringSize;
@@ -38,7 +38,7 @@ public final class WaitingLink {
   BrokerTurns.@Nullable Place place;
 
   /// @param hash the [KeyedHash] of `infoHash`; only the lower half is stored
-  public WaitingLink(Role role, InfoHash infoHash, BridgeTag tag, long hash, Waiter waiter) {
+  public WaitingEntry(Role role, InfoHash infoHash, BridgeTag tag, long hash, Waiter waiter) {
     this.tag = tag.value();
     this.takesAny = role == Role.BROKER && tag.kind() == BridgeTag.Kind.NONE;
     this.isBroker = role == Role.BROKER;
@@ -59,7 +59,7 @@ public final class WaitingLink {
   }
 
   /// Whether both links have the same info_hash.
-  boolean isForSameAs(WaitingLink other) {
+  boolean isForSameAs(WaitingEntry other) {
     return slotHash == other.slotHash
         && word0 == other.word0
         && word1 == other.word1
@@ -68,7 +68,7 @@ public final class WaitingLink {
   }
 
   /// Any order in which links with the same info_hash are equal.
-  int compareInfoHash(WaitingLink other) {
+  int compareInfoHash(WaitingEntry other) {
     int order = Long.compare(word0, other.word0);
     order = order != 0 ? order : Long.compare(word1, other.word1);
     order = order != 0 ? order : Long.compare(word2, other.word2);
@@ -85,7 +85,7 @@ public final class WaitingLink {
   }
 
   /// Whether the tags allow it to be paired with a link of the other role.
-  boolean suits(WaitingLink other) {
+  boolean suits(WaitingEntry other) {
     return tag == other.tag || takesAny || other.takesAny;
   }
 
