@@ -24,11 +24,11 @@ import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.TestHostNames;
 import org.beaconrelay.testing.TestLink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,7 +189,7 @@ final class RecoveryIT {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo)) {
       List<HostPort> relays =
-          List.of(dead.address(), new HostPort(HostNames.UNKNOWN, 443), relay.address());
+          List.of(dead.address(), new HostPort(TestHostNames.UNKNOWN, 443), relay.address());
       try (EndpointFixture rig =
           EndpointFixture.of(
               EndpointFixture.bridge(relays, relay.trust(), service.address(), 2),
@@ -197,7 +197,7 @@ final class RecoveryIT {
         rig.bridgeSaid.awaitReady();
         assertCarries(rig);
         assertCarries(rig);
-        String unknown = "relay %s:443: no such host".formatted(HostNames.UNKNOWN);
+        String unknown = "relay %s:443: no such host".formatted(TestHostNames.UNKNOWN);
         rig.bridgeSaid.awaitProblem(unknown);
         rig.brokerSaid.awaitProblem(unknown);
       }

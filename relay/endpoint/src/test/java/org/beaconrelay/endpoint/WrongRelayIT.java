@@ -16,9 +16,9 @@ import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.RejectReason;
-import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.TestHostNames;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -158,7 +158,7 @@ final class WrongRelayIT {
 
   @Test
   void reportsAnUnknownHost() throws Exception {
-    List<HostPort> relays = List.of(new HostPort(HostNames.UNKNOWN, 443));
+    List<HostPort> relays = List.of(new HostPort(TestHostNames.UNKNOWN, 443));
     HostPort nowhere = new HostPort("127.0.0.1", 1);
     try (EndpointFixture rig =
             EndpointFixture.of(
@@ -167,7 +167,7 @@ final class WrongRelayIT {
         Socket caller = rig.call()) {
       assertIsReset(caller);
       rig.brokerSaid.awaitProblem("no such host");
-      rig.bridgeSaid.awaitProblem("relay %s:443: no such host".formatted(HostNames.UNKNOWN));
+      rig.bridgeSaid.awaitProblem("relay %s:443: no such host".formatted(TestHostNames.UNKNOWN));
     }
   }
 

@@ -10,8 +10,8 @@ import org.beaconrelay.app.admin.api.Selection.Order;
 import org.beaconrelay.app.admin.facts.ProcessStats;
 import org.beaconrelay.app.admin.facts.SelfAudit;
 import org.beaconrelay.app.admin.http.AdminPort;
+import org.beaconrelay.app.admin.http.AdminRequest;
 import org.beaconrelay.app.admin.http.BadRequestException;
-import org.beaconrelay.app.admin.http.Request;
 import org.beaconrelay.app.admin.http.Response;
 import org.beaconrelay.app.admin.metrics.ProcessMetrics;
 import org.beaconrelay.app.supervisor.ServiceState;
@@ -34,7 +34,7 @@ public abstract class ServiceAdmin {
 
   /// A page that reads its request itself.
   interface Route {
-    Response answer(Request request) throws InterruptedException;
+    Response answer(AdminRequest request) throws InterruptedException;
   }
 
   private final SequencedMap<String, Route> pages = new LinkedHashMap<>();
@@ -133,7 +133,7 @@ public abstract class ServiceAdmin {
         : Response.text(503, String.join("\n", faults));
   }
 
-  private Response answer(Request request) {
+  private Response answer(AdminRequest request) {
     Route page = pages.get(request.path());
     if (page == null) {
       return Response.text(404, "not found; pages: " + String.join(" ", pages.keySet()));

@@ -13,7 +13,7 @@ import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.testing.HostNames;
+import org.beaconrelay.testing.TestHostNames;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -53,13 +53,13 @@ final class LinkDiallerTest {
 
   @Test
   void theLastAddressGetsNoPlainAnnounce() throws IOException {
-    assertNotDialled(PLAIN, replica(HostNames.UNKNOWN, null));
-    assertNotDialled(PLAIN, replica(HostNames.UNKNOWN, ""));
+    assertNotDialled(PLAIN, replica(TestHostNames.UNKNOWN, null));
+    assertNotDialled(PLAIN, replica(TestHostNames.UNKNOWN, ""));
   }
 
   @Test
   void theLastAddressGetsNoPasswordOfAProxy() throws IOException {
-    assertNotDialled(TLS, replica(HostNames.UNKNOWN, "user:password"));
+    assertNotDialled(TLS, replica(TestHostNames.UNKNOWN, "user:password"));
   }
 
   @Test
@@ -79,9 +79,9 @@ final class LinkDiallerTest {
 
   @Test
   void aLinkThatBeginsWithTlsNeedsNoLookup() throws IOException {
-    assertThat(dialler(TLS).addressOf(replica(HostNames.UNKNOWN, null)))
+    assertThat(dialler(TLS).addressOf(replica(TestHostNames.UNKNOWN, null)))
         .isEqualTo(last.getLocalSocketAddress());
-    assertThat(dialler(TLS).addressOf(replica(HostNames.UNKNOWN, "")))
+    assertThat(dialler(TLS).addressOf(replica(TestHostNames.UNKNOWN, "")))
         .isEqualTo(last.getLocalSocketAddress());
   }
 }

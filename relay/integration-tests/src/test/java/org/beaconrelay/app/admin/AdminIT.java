@@ -41,10 +41,10 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Addresses;
-import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.TestHostNames;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.beaconrelay.testing.Tools;
@@ -525,11 +525,11 @@ final class AdminIT {
 
   @Test
   void reportsAnUnknownHost() {
-    Outcome outcome = Outcome.of("disclose", "--admin", HostNames.UNKNOWN + ":9443");
+    Outcome outcome = Outcome.of("disclose", "--admin", TestHostNames.UNKNOWN + ":9443");
     assertThat(outcome.err())
         .startsWith(
             "beacon: cannot reach the admin port at %s:9443: unknown host. "
-                .formatted(HostNames.UNKNOWN));
+                .formatted(TestHostNames.UNKNOWN));
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
   }
 

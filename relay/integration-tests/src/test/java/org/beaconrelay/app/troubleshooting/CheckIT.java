@@ -63,11 +63,11 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
+import org.beaconrelay.testing.TestHostNames;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -249,7 +249,7 @@ final class CheckIT {
 
   @Test
   void name() throws Exception {
-    check(invitation, "--relay=%s:443".formatted(HostNames.UNKNOWN))
+    check(invitation, "--relay=%s:443".formatted(TestHostNames.UNKNOWN))
         .assertFails(UNAVAILABLE, "name", "no such host", "--relay");
   }
 

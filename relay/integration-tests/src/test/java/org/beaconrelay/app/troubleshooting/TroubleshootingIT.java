@@ -29,11 +29,11 @@ import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StandInStore;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
+import org.beaconrelay.testing.TestHostNames;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,7 +152,7 @@ final class TroubleshootingIT {
             "backup",
             TroubleshootingIT::damageIdentity,
             TroubleshootingIT::restoreIdentity),
-        option(way, "name", BRIDGE, "relay", HostNames.UNKNOWN + ":443", "DNS"),
+        option(way, "name", BRIDGE, "relay", TestHostNames.UNKNOWN + ":443", "DNS"),
         option(way, "proxy", BROKER, "proxy", "http://" + unusedAddress(), "--proxy"),
         new Fault(
             way, "tcp", both, "the relay runs", () -> site.stop(RELAY), () -> site.restart(RELAY)),

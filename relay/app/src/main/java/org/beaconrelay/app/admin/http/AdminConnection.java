@@ -42,11 +42,12 @@ final class AdminConnection {
   private static final int DISCARD_BYTES = 65_536;
 
   private static final int DISCARD_MS = 500;
-  private static final Request UNPARSED_REQUEST = new Request(false, "/", "", null, false);
+  private static final AdminRequest UNPARSED_REQUEST =
+      new AdminRequest(false, "/", "", null, false);
 
   private final Socket socket;
   private final boolean isLoopback;
-  private final Function<Request, Response> pages;
+  private final Function<AdminRequest, Response> pages;
   private final Duration responseTimeout;
   private final AtomicLong sentBytes = new AtomicLong();
   private volatile boolean isReading = true;
@@ -56,7 +57,7 @@ final class AdminConnection {
   AdminConnection(
       Socket socket,
       boolean isLoopback,
-      Function<Request, Response> pages,
+      Function<AdminRequest, Response> pages,
       Duration responseTimeout) {
     this.socket = socket;
     this.isLoopback = isLoopback;
@@ -91,7 +92,7 @@ final class AdminConnection {
       if (head.text().isEmpty()) {
         return; // a port check
       }
-      Request request = Request.parse(head.text());
+      AdminRequest request = AdminRequest.parse(head.text());
       Peer peer =
           Peer.of(socket.getInetAddress(), head.hasProxyHeader(), head.text(), request.host());
       try (Response response = answer(request, peer)) {
@@ -108,7 +109,7 @@ final class AdminConnection {
     }
   }
 
-  private Response answer(Request request, Peer peer) {
+  private Response answer(AdminRequest request, Peer peer) {
     if (isLoopback && !request.isForLoopback()) {
       return Response.text(
           421, "this port is on loopback: use localhost or a loopback address as the host name");
@@ -127,7 +128,7 @@ final class AdminConnection {
     return Response.text(response.status(), "not ok. Ask on loopback for the reason");
   }
 
-  private Response page(Request request) {
+  private Response page(AdminRequest request) {
     try {
       return pages.apply(request);
     } catch (UncheckedIOException e) { // such as a lack of descriptors

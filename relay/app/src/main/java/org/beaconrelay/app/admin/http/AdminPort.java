@@ -34,7 +34,7 @@ public final class AdminPort implements Closeable {
   private final ConcurrentLinkedQueue<AdminConnection> open = new ConcurrentLinkedQueue<>();
   private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
 
-  private volatile @Nullable Function<Request, Response> pages;
+  private volatile @Nullable Function<AdminRequest, Response> pages;
 
   private AdminPort(ServerSocket listener) {
     this.listener = listener;
@@ -74,7 +74,7 @@ public final class AdminPort implements Closeable {
   /// Starts it, or replaces its pages.
   ///
   /// @param next answer requests; several at once, and they may block
-  public synchronized void start(Function<Request, Response> next) {
+  public synchronized void start(Function<AdminRequest, Response> next) {
     boolean isFirst = pages == null;
     pages = next;
     if (isFirst) {

@@ -18,7 +18,7 @@ enum Peer {
 
   private static final Pattern FORWARDED = Pattern.compile("(?i)\r\n(forwarded|x-forwarded-for):");
 
-  /// The hosts that a web page cannot point at loopback: see [Request#isForLoopback].
+  /// The hosts that a web page cannot point at loopback: see [AdminRequest#isForLoopback].
   private static final Pattern FIXED_HOST =
       Pattern.compile("(?i)(localhost|[0-9.]+|\\[[0-9a-f:.]+\\])(:[0-9]{0,5})?");
 

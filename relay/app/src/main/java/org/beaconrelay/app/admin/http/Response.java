@@ -85,7 +85,7 @@ public record Response(
   }
 
   /// Sends the response. The caller must close the connection afterwards.
-  public void send(Request request, OutputStream out) throws IOException {
+  public void send(AdminRequest request, OutputStream out) throws IOException {
     boolean isChunked = length == UNKNOWN && !request.isHttp10();
     StringBuilder head = new StringBuilder();
     head.append("HTTP/1.1 ").append(status).append(' ').append(reason(status)).append("\r\n");

@@ -18,7 +18,7 @@ abstract class Claim {
   private final String method;
   private final List<String> commands = new ArrayList<>();
   private final Map<String, Object> figures = new LinkedHashMap<>();
-  private Verdict verdict = Verdict.UNTESTED;
+  private ClaimVerdict verdict = ClaimVerdict.UNTESTED;
   private String why = "";
 
   /// @param kind the subject of the test
@@ -42,12 +42,12 @@ abstract class Claim {
       measure();
     } catch (IOException e) {
       figures.clear();
-      conclude(Verdict.UNTESTED, IoProblems.text(e));
+      conclude(ClaimVerdict.UNTESTED, IoProblems.text(e));
     }
   }
 
   final boolean isHeld() {
-    return verdict == Verdict.HELD;
+    return verdict == ClaimVerdict.HELD;
   }
 
   final Map<String, Object> json() {
@@ -84,7 +84,7 @@ abstract class Claim {
   }
 
   /// @param reason a sentence
-  final void conclude(Verdict result, String reason) {
+  final void conclude(ClaimVerdict result, String reason) {
     verdict = result;
     why = reason;
   }

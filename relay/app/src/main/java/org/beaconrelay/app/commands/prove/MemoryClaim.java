@@ -54,15 +54,17 @@ final class MemoryClaim extends Claim {
     add("control_canary_found_times", (long) controlPlaces.size());
 
     if (!places.isEmpty()) {
-      conclude(Verdict.BROKEN, "The canary is in the relay's memory, at " + places.getFirst());
+      conclude(ClaimVerdict.BROKEN, "The canary is in the relay's memory, at " + places.getFirst());
     } else if (controlPlaces.isEmpty()) {
       conclude(
-          Verdict.UNPROVEN, "The search did not find the canary in a relay that copies either.");
+          ClaimVerdict.UNPROVEN,
+          "The search did not find the canary in a relay that copies either.");
     } else if (!isKnownFound) {
-      conclude(Verdict.UNPROVEN, "The searches did not find the info_hash, which the relay knows.");
+      conclude(
+          ClaimVerdict.UNPROVEN, "The searches did not find the info_hash, which the relay knows.");
     } else {
       conclude(
-          Verdict.HELD,
+          ClaimVerdict.HELD,
           "The canary was not found. The same searches found the info_hash, and the canary in a"
               + " relay that copies.");
     }

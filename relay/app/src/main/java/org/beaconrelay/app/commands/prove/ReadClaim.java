@@ -52,21 +52,22 @@ final class ReadClaim extends Claim {
 
     if (calls.hasIoUring()) {
       conclude(
-          Verdict.UNPROVEN,
+          ClaimVerdict.UNPROVEN,
           "The relay created an io_uring, so it could read without a system call.");
     } else if (calls.reads().getSum() != splicing.openingBytes()
         || calls.splices().getSum() != splicing.relayedBytes()) {
       conclude(
-          Verdict.BROKEN,
+          ClaimVerdict.BROKEN,
           "The relay did not read exactly the bytes sent to it, or did not splice exactly the"
               + " relayed bytes.");
     } else if (copying.calls().reads().getSum()
         != copying.openingBytes() + copying.relayedBytes()) {
       conclude(
-          Verdict.UNPROVEN, "The count does not see everything that a relay that copies reads.");
+          ClaimVerdict.UNPROVEN,
+          "The count does not see everything that a relay that copies reads.");
     } else {
       conclude(
-          Verdict.HELD,
+          ClaimVerdict.HELD,
           "The relay read exactly the bytes sent to it, and spliced all others. The same count sees"
               + " a relay that copies read everything.");
     }

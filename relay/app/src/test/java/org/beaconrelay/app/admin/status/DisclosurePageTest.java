@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.beaconrelay.app.admin.http.Request;
+import org.beaconrelay.app.admin.http.AdminRequest;
 import org.beaconrelay.app.admin.http.Response;
 import org.beaconrelay.base.text.JsonValue;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class DisclosurePageTest {
   void showsTheNumberOfUnwrittenRecords() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (Response response = page.answer()) {
-      response.send(new Request(false, "/disclose", "", null, true), out);
+      response.send(new AdminRequest(false, "/disclose", "", null, true), out);
     }
     assertThat(out.toString(US_ASCII)).endsWith("\",\"links\":[\n],\"unwritten_records\":3}\n");
   }
@@ -42,7 +42,7 @@ final class DisclosurePageTest {
           }
         };
     try (Response response = page.all(held)) {
-      response.send(new Request(false, "/disclose", "all", null, true), out);
+      response.send(new AdminRequest(false, "/disclose", "all", null, true), out);
     }
     String body = out.toString(US_ASCII).split("\r\n\r\n", 2)[1];
     JsonValue json = JsonValue.orNull(body.getBytes(US_ASCII));

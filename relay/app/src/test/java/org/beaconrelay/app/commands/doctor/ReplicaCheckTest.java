@@ -8,8 +8,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
-import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.TestHostNames;
 import org.junit.jupiter.api.Test;
 
 final class ReplicaCheckTest {
@@ -53,7 +53,7 @@ final class ReplicaCheckTest {
 
   @Test
   void reportsAnUnknownHost() {
-    assertThat(check(HostNames.UNKNOWN, 7800))
+    assertThat(check(TestHostNames.UNKNOWN, 7800))
         .singleElement()
         .extracting(Finding::toString)
         .asString()

@@ -64,7 +64,7 @@ final class AdminPortIT {
     return Response.stream("text/plain", writer, closed::incrementAndGet);
   }
 
-  private Response answer(Request request) {
+  private Response answer(AdminRequest request) {
     return switch (request.path()) {
       case "/small", "/readyz" -> Response.text(200, "small").with("X-Other", "1");
       case "/large" -> stream(AdminPortIT::writeLarge);

@@ -14,9 +14,9 @@ public final class RequestFuzz {
 
   public static void fuzzerTestOneInput(byte[] input) throws Exception {
     String head = new String(input, StandardCharsets.ISO_8859_1) + "\r\n";
-    Request request;
+    AdminRequest request;
     try {
-      request = Request.parse(head);
+      request = AdminRequest.parse(head);
     } catch (BadRequestException _) {
       return;
     }
@@ -40,7 +40,7 @@ public final class RequestFuzz {
                 request.path() + (request.query().isEmpty() ? "" : "?" + request.query()),
                 request.isHttp10() ? 0 : 1,
                 host == null ? "" : "Host: " + host + "\r\n");
-    assertThat(Request.parse(again)).isEqualTo(request);
+    assertThat(AdminRequest.parse(again)).isEqualTo(request);
   }
 
   static List<byte[]> seeds() {

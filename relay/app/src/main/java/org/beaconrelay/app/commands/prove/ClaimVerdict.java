@@ -1,7 +1,7 @@
 package org.beaconrelay.app.commands.prove;
 
 /// The result of testing a claim.
-public enum Verdict {
+public enum ClaimVerdict {
   /// The claim is true, and the control shows that the test works.
   HELD("HELD"),
   /// The claim is false.
@@ -13,7 +13,7 @@ public enum Verdict {
 
   private final String text;
 
-  Verdict(String text) {
+  ClaimVerdict(String text) {
     this.text = text;
   }
 

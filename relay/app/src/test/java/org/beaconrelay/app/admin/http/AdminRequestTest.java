@@ -9,20 +9,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RequestTest {
-  private static Request parse(String head) throws BadRequestException {
-    return Request.parse(head.replace("|", "\r\n").replace("~", "\n").replace("%", "\0"));
+final class AdminRequestTest {
+  private static AdminRequest parse(String head) throws BadRequestException {
+    return AdminRequest.parse(head.replace("|", "\r\n").replace("~", "\n").replace("%", "\0"));
   }
 
   @Test
   void acceptsRequestsOfToolsAndBrowsers() throws Exception {
     assertThat(parse("GET /metrics HTTP/1.1|Host: localhost:9443|Accept: */*|"))
-        .isEqualTo(new Request(false, "/metrics", "", "localhost:9443", false));
+        .isEqualTo(new AdminRequest(false, "/metrics", "", "localhost:9443", false));
     assertThat(parse("HEAD / HTTP/1.1|host:\t[::1] |User-Agent: \u00e9t\u00e9|"))
-        .isEqualTo(new Request(true, "/", "", "[::1]", false));
+        .isEqualTo(new AdminRequest(true, "/", "", "[::1]", false));
     assertThat(parse("GET /disclose?x=1?2 HTTP/1.1|Host:|Content-Length: 0|"))
-        .isEqualTo(new Request(false, "/disclose", "x=1?2", "", false));
-    assertThat(parse("GET / HTTP/1.0|")).isEqualTo(new Request(false, "/", "", null, true));
+        .isEqualTo(new AdminRequest(false, "/disclose", "x=1?2", "", false));
+    assertThat(parse("GET / HTTP/1.0|")).isEqualTo(new AdminRequest(false, "/", "", null, true));
   }
 
   @ParameterizedTest
@@ -66,7 +66,7 @@ final class RequestTest {
         .satisfies(e -> assertThat(e.toResponse().status()).isEqualTo(400));
 
     CountingText field = new CountingText("X:" + blanks + "\0");
-    assertThat(Request.FIELD.matcher(field).matches()).isFalse();
+    assertThat(AdminRequest.FIELD.matcher(field).matches()).isFalse();
     assertThat(field.reads).isLessThan(2L * field.length());
   }
 
@@ -107,8 +107,8 @@ final class RequestTest {
         .containsEntry("Allow", "GET, HEAD");
   }
 
-  private static Request request(@Nullable String host) {
-    return new Request(false, "/", "", host, false);
+  private static AdminRequest request(@Nullable String host) {
+    return new AdminRequest(false, "/", "", host, false);
   }
 
   @ParameterizedTest

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query the text after the `?`; may be empty
 /// @param host the Host header; null if there is none
 /// @param isHttp10 whether the client uses HTTP/1.0, which has no chunked encoding
-public record Request(
+public record AdminRequest(
     boolean isHead, String path, String query, @Nullable String host, boolean isHttp10) {
   private static final Pattern LINE =
       Pattern.compile("([!-~]{1,32}) ([!-~]{1,1024}) HTTP/([0-9])\\.([0-9])");
@@ -39,7 +39,7 @@ public record Request(
   /// Parses the request line and the header fields.
   ///
   /// @param head all lines with their line ends, without the empty line
-  static Request parse(String head) throws BadRequestException {
+  static AdminRequest parse(String head) throws BadRequestException {
     String[] lines = head.split("\r\n", -1);
     Matcher line = LINE.matcher(lines[0]);
     if (!line.matches()) {
@@ -79,7 +79,7 @@ public record Request(
       throw new BadRequestException(400, "no Host header");
     }
     String[] parts = target.split("\\?", 2);
-    return new Request(
+    return new AdminRequest(
         method.equals("HEAD"), parts[0], parts.length > 1 ? parts[1] : "", host, isHttp10);
   }
 }
