@@ -3,12 +3,13 @@ package org.beaconrelay.server.rates;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The rounds in which a [Share] gives credit to its children, as in deficit round robin. A round
-/// visits no child: it raises one *level*, and a child's credit is the level less what it has used.
-/// So all children get the same, on whatever shard they are.
+/// The rounds of deficit round robin at one [Share]. A round visits no child: it adds the quantum
+/// to one sum, and a child's deficit is that sum less the bytes that it has used. So all children
+/// get the same quantum, on whatever shard they are.
 ///
-/// The number of busy children only sizes a round. If it is off, the share has bytes left or is
-/// overdrawn, and the next round makes up for that.
+/// A count of the backlogged children takes the place of the active list. It only sizes the
+/// quantum. If it is wrong, the share has bytes left or is overdrawn, and the next round makes up
+/// for that.
 ///
 /// **Thread:** any.
 final class Rounds {
@@ -19,15 +20,15 @@ final class Rounds {
   private static final long HOLD_NS = 2 * Throttle.TICK_NS;
 
   private final AtomicLong begunNs;
-  private final AtomicLong levelBytes = new AtomicLong();
+  private final AtomicLong quantumSumBytes = new AtomicLong();
 
   /// The children that have had to wait in this round, and in the one before. They are counted anew
-  /// in each round, so one that closes or moves need not sign off.
-  private final AtomicInteger busy = new AtomicInteger();
+  /// in each round, so one that closes or moves need not be removed.
+  private final AtomicInteger backlogged = new AtomicInteger();
 
-  private final AtomicLong unmatchedGiftBytes = new AtomicLong();
+  private final AtomicLong unmatchedCreditBytes = new AtomicLong();
 
-  private volatile int earlierBusy;
+  private volatile int earlierBacklogged;
   private volatile long heldNs;
 
   Rounds(long nowNs) {
@@ -39,33 +40,34 @@ final class Rounds {
     return nowNs - begunNs.get() >= ROUND_NS && nowNs - heldNs >= HOLD_NS;
   }
 
-  /// A child could not use its credit, so the round is not over. With more credit for all, the
-  /// bytes would go to whoever asks first.
+  /// Delays the next round, because a child could not use its deficit. With another quantum for
+  /// all, the bytes would go to the child that asks first.
   void hold(long nowNs) {
     heldNs = nowNs;
   }
 
-  /// Divides what is available among the busy children. Of several shards, only one succeeds.
-  void begin(long availableBytes, long windowBytes, long nowNs) {
+  /// Begins a round, whose quantum divides the available bytes among the backlogged children. Of
+  /// several shards, only one succeeds.
+  void begin(long availableBytes, long burstBytes, long nowNs) {
     long beforeNs = begunNs.get();
     if (availableBytes <= 0
         || nowNs - beforeNs < ROUND_NS
         || !begunNs.compareAndSet(beforeNs, nowNs)) {
       return;
     }
-    int children = Math.max(1, busyChildren());
+    int children = Math.max(1, backloggedChildren());
     long partBytes = Math.ceilDiv(availableBytes, children);
-    earlierBusy = busy.getAndSet(0);
-    // If many children are in debt for their last grant, small steps would leave the line idle.
-    boolean isNearlyFull = availableBytes >= windowBytes * 3 / 4;
-    long stepBytes = isNearlyFull ? Math.max(partBytes, Throttle.GRANT_BYTES) : partBytes;
-    levelBytes.addAndGet(stepBytes);
-    unmatchedGiftBytes.addAndGet(-Math.min(stepBytes * children, unmatchedGiftBytes.get()));
+    earlierBacklogged = backlogged.getAndSet(0);
+    // If many children are in debt for their last grant, small quanta would leave the line idle.
+    boolean isNearlyFull = availableBytes >= burstBytes * 3 / 4;
+    long quantumBytes = isNearlyFull ? Math.max(partBytes, Throttle.GRANT_BYTES) : partBytes;
+    quantumSumBytes.addAndGet(quantumBytes);
+    unmatchedCreditBytes.addAndGet(-Math.min(quantumBytes * children, unmatchedCreditBytes.get()));
   }
 
-  /// The credit that a child would have got since the start.
-  long levelBytes() {
-    return levelBytes.get();
+  /// The sum of the quanta of all rounds.
+  long quantumSumBytes() {
+    return quantumSumBytes.get();
   }
 
   /// A number that changes with each round.
@@ -73,23 +75,24 @@ final class Rounds {
     return begunNs.get();
   }
 
-  /// A new child has used credit that no round has given it. Rounds have to match such gifts, or
-  /// children that come and go would keep the share in debt, and no round would ever begin.
+  /// Counts initial credit that a new child has used. Quanta have to match this credit before more
+  /// is given. Otherwise children that come and go would keep the share in debt, and no round would
+  /// ever begin.
   ///
   /// @param bytes negative to take the count back
-  void countGift(int bytes) {
-    unmatchedGiftBytes.addAndGet(bytes);
+  void countCredit(int bytes) {
+    unmatchedCreditBytes.addAndGet(bytes);
   }
 
-  long unmatchedGiftBytes() {
-    return unmatchedGiftBytes.get();
+  long unmatchedCreditBytes() {
+    return unmatchedCreditBytes.get();
   }
 
-  void countBusy() {
-    busy.incrementAndGet();
+  void countBacklogged() {
+    backlogged.incrementAndGet();
   }
 
-  int busyChildren() {
-    return Math.max(busy.get(), earlierBusy);
+  int backloggedChildren() {
+    return Math.max(backlogged.get(), earlierBacklogged);
   }
 }

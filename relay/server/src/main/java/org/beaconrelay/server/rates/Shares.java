@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public record Shares(Share toBroker, Share toBridge, @Nullable Shares parent, long bytesPerSecond) {
   /// The shares for these limits, or null if there is none.
   ///
-  /// @param earlier are kept, with their credit or debt, if they have the same limits
+  /// @param earlier are kept, with their deficits, if they have the same limits
   /// @param bytesPerSecond in each direction; 0 = as much as the parent gives
   @SuppressWarnings("ReferenceEquality") // a share is state, so only the same one will do
   public static @Nullable Shares of(

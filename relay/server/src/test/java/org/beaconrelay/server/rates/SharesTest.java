@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Who gets how much of a [Line].
+/// The bytes that each team and each pair gets of a [Line].
 @ExtendWith(Seeded.class)
 final class SharesTest {
   private static final long KIB = 1 << 10;
@@ -33,7 +33,7 @@ final class SharesTest {
     return groups.stream().mapToLong(group -> Line.readBytes(group) / SECONDS).toArray();
   }
 
-  /// Max-min fairness: all get the same, and what one cannot use goes to the others.
+  /// Max-min fairness: all get the same, and the bytes that one cannot use go to the others.
   private static long[] fairShares(long whole, long[] wanted) {
     long[] sorted = wanted.clone();
     Arrays.sort(sorted);
@@ -118,8 +118,9 @@ final class SharesTest {
     }
   }
 
-  /// They seldom wait for their team, so they do not count as busy, and the rounds are too large.
-  /// If each is a team of its own, a pair that finds no room has to hold the relay's round too.
+  /// They seldom wait for their team, so they do not count as backlogged, and the quanta are too
+  /// large. If each is a team of its own, a pair that finds no room has to hold the relay's round
+  /// too.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void pairsJustBelowTheirOwnRateGetEqualShares(boolean isEachATeam) {
@@ -139,7 +140,7 @@ final class SharesTest {
     }
   }
 
-  /// If they counted as busy at the relay, the team without a cap would get a 51st of each round.
+  /// If they counted as backlogged at the relay, the team without a cap would get tiny quanta.
   @Test
   void teamsAtTheirCapsLeaveTheRestToAnother(Random random) {
     Line line = new Line(20 * MIB, 2, 3, random);
@@ -152,7 +153,7 @@ final class SharesTest {
     assertThat(got[0]).isCloseTo(20 * MIB - 50 * 16 * KIB, withinPercentage(3));
   }
 
-  /// The relay's rate holds them back, so they count as busy there although they have caps.
+  /// The relay's rate holds them back, so they count as backlogged there although they have caps.
   @Test
   void teamsBelowTheirCapsGetEqualSharesWithLateTicks(Random random) {
     Line line = new Line(50 * MIB, 2, 50, random);
@@ -257,8 +258,8 @@ final class SharesTest {
     }
   }
 
-  /// Each download uses its gift, and then waits for rounds. If its gift still counted, none would
-  /// be left for the pairs with a message.
+  /// Each download uses its initial credit, and then waits for rounds. If that credit still
+  /// counted, none would be left for the pairs with a message.
   @Test
   void theFirstMessageOfAPairDoesNotWaitBesideShortDownloads(Random random) {
     Line line = new Line(0, 2, 3, random);
@@ -316,8 +317,8 @@ final class SharesTest {
     }
   }
 
-  /// Most of them find no room at first, and wait. If their pause then earned them the credit of a
-  /// waiting team, each turn would take four times as long.
+  /// Most of them find no room at first, and wait. If their pause then earned them the deficit of a
+  /// backlogged team, each turn would take four times as long.
   @Test
   void teamsThatBeginAfterAPauseAllReadWithinASecond(Random random) {
     Line line = new Line(20 * MIB, 2, 3, random);
@@ -334,7 +335,7 @@ final class SharesTest {
     assertThat(paused.stream().filter(flow -> flow.readBytes == 0).count()).isZero();
   }
 
-  /// Each grant is a second's share, so all teams are in debt at once. Small rounds would leave the
+  /// Each grant is a second's share, so all teams are in debt at once. Small quanta would leave the
   /// line idle until they have repaid it.
   @Test
   void manyTeamsInDebtUseTheWholeRate(Random random) {
