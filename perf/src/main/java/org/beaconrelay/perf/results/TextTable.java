@@ -3,6 +3,7 @@ package org.beaconrelay.perf.results;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.beaconrelay.app.terminal.Columns;
 
 /// A Markdown table with aligned columns.
 public final class TextTable {
@@ -38,18 +39,9 @@ public final class TextTable {
 
   @Override
   public String toString() {
+    Columns columns = new Columns(rows.getFirst().size(), rows.stream(), _ -> false);
     StringBuilder text = new StringBuilder();
-    for (List<String> row : rows) {
-      for (int column = 0; column < row.size(); column++) {
-        String cell = row.get(column);
-        text.append("| ").append(cell).repeat(' ', width(column) - cell.length() + 1);
-      }
-      text.append("|\n");
-    }
+    rows.forEach(row -> text.append("| ").append(columns.line(row, " | ")).append(" |\n"));
     return text.toString();
-  }
-
-  private int width(int column) {
-    return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
   }
 }

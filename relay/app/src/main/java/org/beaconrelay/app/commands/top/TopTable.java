@@ -1,9 +1,11 @@
 package org.beaconrelay.app.commands.top;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.beaconrelay.app.terminal.Columns;
 import org.jspecify.annotations.Nullable;
 
 /// A table of `beacon top`, built from left to right.
@@ -11,15 +13,20 @@ import org.jspecify.annotations.Nullable;
 /// A name ends its line. So no wide character shifts a figure, and no script that runs from right
 /// to left turns the columns around.
 final class TopTable<R> {
-  /// The least width of a column. Usual figures fit into it, so the columns do not jump.
-  private static final int LEAST_COLUMN = 5;
+  /// Makes a column at least five cells wide. Usual figures fit, so the columns do not jump.
+  private static final String FIGURE_HEADING = "%5s ";
 
+  private static final String NAME_HEADING = " %-5s";
   private static final int LEAST_NAME = 7;
 
   private final String noun;
   private final List<R> rows;
   private final @Nullable Integer leftOut;
-  private final List<StringBuilder> lines;
+
+  /// The cells of each line, each with the space that separates it from its neighbour.
+  private final List<List<String>> lines;
+
+  private int figureColumns;
 
   /// @param noun the kind of the rows, such as "broker"
   /// @param leftOut how many rows the last line stands for; null if there is no such line
@@ -28,7 +35,7 @@ final class TopTable<R> {
     this.rows = rows;
     this.leftOut = leftOut;
     this.lines =
-        Stream.generate(StringBuilder::new)
+        Stream.<List<String>>generate(ArrayList::new)
             .limit(rows.size() + (leftOut == null ? 1L : 2L))
             .toList();
   }
@@ -40,22 +47,24 @@ final class TopTable<R> {
   /// @param sources one for each row. A further one fills the line that sums up the omitted rows
   <S> TopTable<R> figures(String heading, List<S> sources, Function<S, String> figure) {
     if (!sources.isEmpty()) {
-      append(heading, sources.stream().map(figure).toList(), true);
+      append(
+          FIGURE_HEADING.formatted(heading),
+          sources.stream().map(source -> figure.apply(source) + " ").toList());
+      figureColumns++;
     }
     return this;
   }
 
   /// Returns how many cells of a line are still free.
   int room(int width) {
-    return width - lines.getFirst().length() - 1;
+    return width - columns().line(lines.getFirst(), "").length() - 1;
   }
 
   /// @param cells the width to which names are shortened
   TopTable<R> names(String heading, Function<R, String> name, int cells) {
-    append(
-        (rows.isEmpty() ? noun : heading).toUpperCase(Locale.ROOT),
-        Screen.fit(rows.stream().map(name).toList(), Math.max(LEAST_NAME, cells)),
-        false);
+    String title = (rows.isEmpty() ? noun : heading).toUpperCase(Locale.ROOT);
+    List<String> names = Screen.fit(rows.stream().map(name).toList(), Math.max(LEAST_NAME, cells));
+    append(NAME_HEADING.formatted(title), names.stream().map(" "::concat).toList());
     return this;
   }
 
@@ -65,21 +74,27 @@ final class TopTable<R> {
       return List.of("", "no " + noun);
     }
     names(heading, name, room(width));
+    Columns columns = columns();
     if (leftOut != null) {
-      lines.getLast().append(leftOut == 0 ? " (gone)" : " (%s more)".formatted(leftOut));
+      lines
+          .getLast()
+          .set(figureColumns, leftOut == 0 ? " (gone)" : " (%s more)".formatted(leftOut));
     }
-    return Stream.concat(Stream.of(""), lines.stream().map(line -> line.toString().stripTrailing()))
+    return Stream.concat(
+            Stream.of(""), lines.stream().map(line -> columns.line(line, "").stripTrailing()))
         .toList();
   }
 
-  /// Adds a column. Figures stand on the right, and names on the left.
-  private void append(String heading, List<String> values, boolean isFigure) {
-    List<String> cells = Stream.concat(Stream.of(heading), values.stream()).toList();
-    int width = cells.stream().mapToInt(String::length).reduce(LEAST_COLUMN, Math::max);
-    for (int i = 0; i < (isFigure ? lines.size() : cells.size()); i++) {
-      String cell = i < cells.size() ? cells.get(i) : "";
-      String padding = " ".repeat(width - cell.length());
-      lines.get(i).append(isFigure ? padding + cell + " " : " " + cell + padding);
+  /// Figures stand on the right, and names on the left.
+  private Columns columns() {
+    return new Columns(lines.getFirst().size(), lines.stream(), column -> column < figureColumns);
+  }
+
+  /// Adds a column.
+  private void append(String heading, List<String> values) {
+    lines.getFirst().add(heading);
+    for (int i = 1; i < lines.size(); i++) {
+      lines.get(i).add(i <= values.size() ? values.get(i - 1) : "");
     }
   }
 }
