@@ -3,6 +3,7 @@ package org.beaconrelay.app.commands.doctor;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.beaconrelay.app.terminal.Columns;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
@@ -67,13 +68,12 @@ public final class DoctorCommand implements Subcommand {
   /// Prints one line for each finding. Long advice gets lines of its own.
   static void print(List<Finding> findings, PrintStream out, boolean colour) {
     Ansi ansi = colour ? Ansi.ON : Ansi.OFF;
-    int whatWidth = findings.stream().mapToInt(f -> f.what().length()).max().orElse(0);
-    int valueWidth = findings.stream().mapToInt(f -> f.value().length()).max().orElse(0);
+    Columns columns = new Columns(2, findings.stream().map(DoctorCommand::cells), _ -> false);
     for (Finding finding : findings) {
       String status = "%-4s".formatted(finding.status().text());
-      String result = "  %s  %s".formatted(pad(finding.what(), whatWidth), finding.value());
+      String result = "  " + columns.line(cells(finding), "  ");
       String advice = Quoted.line(finding.advice());
-      String all = pad(result, 2 + whatWidth + 2 + valueWidth) + "  " + advice;
+      String all = result + "  " + advice;
       boolean fits = status.length() + all.length() <= LINE_WIDTH;
       out.print(ansi.new Text("@|%s %s|@".formatted(finding.status().style(), status)));
       out.println(Quoted.line((fits ? all : result).stripTrailing()));
@@ -84,7 +84,7 @@ public final class DoctorCommand implements Subcommand {
     }
   }
 
-  private static String pad(String text, int width) {
-    return text + " ".repeat(width - text.length());
+  private static List<String> cells(Finding finding) {
+    return List.of(finding.what(), finding.value());
   }
 }

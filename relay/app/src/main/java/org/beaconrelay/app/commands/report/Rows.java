@@ -1,18 +1,17 @@
 package org.beaconrelay.app.commands.report;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.app.terminal.Columns;
 import org.beaconrelay.base.text.Quoted;
 import org.jspecify.annotations.Nullable;
 
@@ -65,17 +64,10 @@ record Rows(Supplier<Stream<Map<String, @Nullable Object>>> rows) {
   void printTable(Consumer<String> out) {
     List<String> keys = List.copyOf(keys());
     List<String> heading = keys.stream().map(key -> key.replace('_', ' ')).toList();
-    int[] widths = heading.stream().mapToInt(String::length).toArray();
-    rows.get()
-        .map(Rows::texts)
-        .forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
-    StringJoiner columns = new StringJoiner("  ");
-    for (int i = 0; i < widths.length; i++) {
-      columns.add((i == 0 || keys.get(i).equals(TEAM) ? "%-" : "%") + widths[i] + "s");
-    }
-    String format = columns.toString();
-    out.accept(format.formatted(heading.toArray()));
-    rows.get().map(Rows::texts).forEach(row -> out.accept(format.formatted(row.toArray())));
+    Supplier<Stream<List<String>>> all =
+        () -> Stream.concat(Stream.of(heading), rows.get().map(Rows::texts));
+    Columns columns = new Columns(keys.size(), all.get(), i -> i > 0 && !keys.get(i).equals(TEAM));
+    all.get().forEach(row -> out.accept(columns.line(row, "  ")));
   }
 
   private static List<String> texts(Map<String, @Nullable Object> row) {
