@@ -48,7 +48,8 @@ def host_name() -> str:
     return "-".join(re.findall(r"[a-z0-9.]+", f"{cpu} linux {kernel} {congestion_control()}"))
 
 
-CALIBRATION = f"{CALIBRATIONS}/{host_name()}.json"
+# measure() inserts host_name(), which opens a connection. --help must not do that.
+CALIBRATION = f"{CALIBRATIONS}/@HOST@.json"
 
 # The commands for each file. They run at the top of the checkout.
 COMMANDS = {
@@ -131,6 +132,7 @@ def measure(name: str, launcher: str) -> bool:
     """Publishes a bad result too. The file stays as it was only if a command fails without a result."""
     text, has_failed = heading(), False
     for command in COMMANDS[name]:
+        command = command.replace("@HOST@", host_name())
         print(f"measure: {command}", file=sys.stderr)
         program, *arguments = shlex.split(command)
         if program == "perf/ceilings":
