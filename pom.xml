@@ -97,7 +97,7 @@
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
       </dependency>
-      <!-- What the admin port of a relay has answered is read with it. -->
+      <!-- Parses the answers of a relay's admin port. -->
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
@@ -138,7 +138,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- What the admin port answers to Prometheus, without instruments: the relay has its own. -->
+      <!-- The format of the admin port's answers to Prometheus, without instruments: the relay has its own. -->
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>

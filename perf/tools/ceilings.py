@@ -54,7 +54,7 @@ WARM_UP_CALLS_PER_SECOND = 800
 SLOWEST_CALL_S = 2
 # A process is short of cores if it uses up its quota in this share of all periods.
 THROTTLED_SHARE = 0.8
-# What a process says when it reaches a limit.
+# The messages that a process logs when it reaches a limit.
 MESSAGES = {
     "by max-links-per-address": "relay: --max-links-per-address",
     "by max-links,": "relay: descriptors for links",
@@ -213,7 +213,7 @@ class Outcome:
     predicted: str  # the lowest ceiling
     load: str
     failure: str  # empty if it works
-    limits: set[str]  # those that were reached
+    limits: set[str]  # the limits that were reached
     figures: str
 
     def verdict(self, share: float) -> str:

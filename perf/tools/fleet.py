@@ -31,8 +31,8 @@ The first table of the report has the counts, which depend little on the host. T
 peak memory of the largest process. A time counts from the kill, the SIGTERM or the SIGHUP, and otherwise from the
 beginning of the step. Standard error shows how many brokers come back in each 5 s.
 
---bridge-percent 50 overloads the bridges: those that run when a step begins share half a core. With --beyond-limit, the
-callers of the start do not count, and the steps use only the brokers that have answered.
+--bridge-percent 50 overloads the bridges: all bridges that run when a step begins share half a core. With
+--beyond-limit, the callers of the start do not count, and the steps use only the brokers that have answered.
 
 The exit code is 1 if:
   - a broker does not answer, a caller fails, or an open connection is lost

@@ -34,9 +34,9 @@ RESULTS = PERF / "results"
 RELAYS = "--rounds 7 --set duration=2s --contender beacon,haproxy,nginx,c"
 FOUR_TUNNELS = "--set brokers=4 --set streams=4 --set requests=0 --set warmup=20s"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
-# What beacon plan answers from without --calibrate: one file for each kind of host.
+# The calibrations that beacon plan uses without --calibrate: one file for each kind of host.
 CALIBRATIONS = "perf/src/main/resources/org/beaconrelay/perf/plan/published"
-# What the heading and the command say already.
+# Lines that repeat the heading or the command.
 REPEATED = re.compile(r"(?m)^(command|commit|date|kernel|cpu|load|cores|path) {2,}.*\n")
 CPU = (re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [platform.machine()])[0]
 

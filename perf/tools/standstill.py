@@ -99,7 +99,7 @@ def write(listener: socket.socket, sockets: list[socket.socket], readers: multip
 
 
 def kernel_mib(parts: list[Part]) -> list[int]:
-    """What the TCP sockets of each process are charged: both queues, and what is allocated in advance (ss(8))."""
+    """The memory charged to each process's TCP sockets: both queues, and memory allocated in advance (ss(8))."""
     listed = subprocess.run(["ss", "-HOtmne"], capture_output=True, text=True, check=True).stdout
     found = re.findall(r"ino:(\d+) .*skmem:\(r(\d+),.*,f(\d+),w(\d+),", listed)
     charged = {f"socket:[{inode}]": sum(map(int, sizes)) for inode, *sizes in found}

@@ -165,7 +165,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- What runs from here keeps the old jars open. It would fail if they were overwritten. After an update of
+          <!-- A running process keeps the old jars open. It would fail if they were overwritten. After an update of
             a library, its old version must not stay beside the new one. -->
           <execution>
             <id>remove-old-jars</id>
@@ -234,7 +234,7 @@
                 <copy todir="${project.build.directory}/native.new">
                   <fileset dir="${project.build.directory}/native-${host}"/>
                 </copy>
-                <!-- New files in place of the old ones: what runs from here has the old ones mapped, and would crash. -->
+                <!-- New files in place of the old ones: a running process has the old ones mapped, and would crash. -->
                 <unzip dest="${project.build.directory}/native.new">
                   <fileset dir="${project.build.directory}/lib" includes="netty-t*native-*-linux-*.jar"/>
                   <patternset includes="META-INF/native/*.so"/>

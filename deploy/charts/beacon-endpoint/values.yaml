@@ -20,7 +20,7 @@ bridge:
     accessMode: ReadWriteOnce
     # Some providers have a minimum, such as 1Gi. 1GiB and 1 GB work too.
     size: 10Mi
-    # Default: that of the cluster.
+    # Default: the cluster's default class.
     storageClass: ""
     # Name of an existing PersistentVolumeClaim to use instead of a new one.
     existingClaim: ""
@@ -58,7 +58,7 @@ operator:
   broker:
     # Lets each pod join with a token of its own serviceAccount, so that it needs no secret.
     join:
-      # What `beacon invite --login` has printed. It says where the relay is. It opens nothing without
+      # The output of `beacon invite --login`. It says where the relay is. It opens nothing without
       # a token, but keep it out of public repositories.
       invitation: ""
       # The audience that the same command has named: beacon:INFO_HASH.
@@ -80,7 +80,7 @@ operator:
 
 # The Kubernetes Service of a broker.
 service:
-  # SingleStack, PreferDualStack or RequireDualStack. Default: that of the cluster.
+  # SingleStack, PreferDualStack or RequireDualStack. Default: the cluster's policy.
   ipFamilyPolicy: ""
   annotations: {}
 
@@ -135,7 +135,7 @@ image:
   tag: ""
   # Takes precedence over the tag, such as sha256:0123….
   digest: ""
-  # Always, IfNotPresent or Never. Default: that of Kubernetes.
+  # Always, IfNotPresent or Never. Default: Kubernetes chooses.
   pullPolicy: ""
   # Names of secrets for the registry.
   pullSecrets: []

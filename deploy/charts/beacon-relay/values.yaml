@@ -51,10 +51,10 @@ service:
   # Port of the nodes if the type is NodePort. 0 lets Kubernetes choose.
   nodePort: 0
   # Only for the type LoadBalancer: which implementation provides it, and the networks that it admits,
-  # such as [192.0.2.0/24]. Default: that of the cluster, and all.
+  # such as [192.0.2.0/24]. Default: the cluster's implementation, and all networks.
   loadBalancerClass: ""
   loadBalancerSourceRanges: false
-  # SingleStack, PreferDualStack or RequireDualStack. Default: that of the cluster.
+  # SingleStack, PreferDualStack or RequireDualStack. Default: the cluster's policy.
   ipFamilyPolicy: ""
   # For the load balancer of your cloud: type, idle timeout (more than 30 s), PROXY protocol.
   annotations: {}
@@ -82,7 +82,7 @@ image:
   tag: ""
   # Takes precedence over the tag, such as sha256:0123….
   digest: ""
-  # Always, IfNotPresent or Never. Default: that of Kubernetes.
+  # Always, IfNotPresent or Never. Default: Kubernetes chooses.
   pullPolicy: ""
   # Names of secrets for the registry.
   pullSecrets: []

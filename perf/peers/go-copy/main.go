@@ -42,7 +42,7 @@ func join(front *net.TCPConn, address string) {
 	<-done
 }
 
-// Passes on what comes, and then its end. What breaks one way ends both.
+// Copies the stream, and then passes on its end. An error in one direction ends both.
 func forward(source, sink *net.TCPConn) {
 	if _, err := io.Copy(sink, source); err != nil {
 		source.Close()

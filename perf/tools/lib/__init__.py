@@ -1,1 +1,1 @@
-"""What the tools share."""
+"""The code that the tools share."""

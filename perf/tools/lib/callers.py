@@ -184,7 +184,7 @@ def slowest_s(callers: list[Caller]) -> float:
 
 @dataclasses.dataclass
 class Report:
-    """What the callers of a load have seen. Failures count from its start, times and data from the last report."""
+    """The results of a load's callers. Failures count from its start, times and data from the last report."""
 
     still_open: int
     waiting: int

@@ -77,7 +77,7 @@ class Part:
         self.process.wait()
 
     def opened(self) -> list[str]:
-        """What its descriptors refer to."""
+        """The targets of its file descriptors."""
         targets = []
         for descriptor in pathlib.Path(f"/proc/{self.process.pid}/fd").iterdir():
             with contextlib.suppress(FileNotFoundError):  # closed meanwhile

@@ -29,7 +29,7 @@ STREAM_TICK_S = 0.02
 
 @dataclasses.dataclass
 class Side:
-    """What the caller or the service does in one transfer, and what it has seen."""
+    """One end of a transfer, the caller or the service: its actions and its observations."""
 
     size: int
     offset: int

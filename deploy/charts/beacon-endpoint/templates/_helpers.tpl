@@ -57,7 +57,7 @@ helm.sh/chart: {{ include "endpoint.labelValue" (print .Chart.Name "-" .Chart.Ve
 {{ merge (include "endpoint.ownLabels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
-{{- /* What the endpoint proves its identity with: certificate, join, invitation, or a store or volume that keeps its identity. */ -}}
+{{- /* The source of the endpoint's identity: certificate, join, invitation, or a store or volume that keeps it. */ -}}
 {{- define "endpoint.identity" -}}
 {{- if or .Values.certificate.secret .Values.certificate.issuer -}}
 certificate
@@ -86,7 +86,7 @@ true
 {{- end -}}
 {{- end }}
 
-{{- /* That of the values, and for a volume that only one node can use: on the node of the old pod during an upgrade, where both can have the volume. */ -}}
+{{- /* The affinity from the values. If only one node can use the volume, it also puts the new pod of an upgrade on the old pod's node, where both can have the volume. */ -}}
 {{- define "endpoint.affinity" -}}
 {{- $affinity := deepCopy (.Values.affinity | default dict) -}}
 {{- if and (include "endpoint.isSingle" .) (eq .Values.bridge.identity.accessMode "ReadWriteOnce") -}}

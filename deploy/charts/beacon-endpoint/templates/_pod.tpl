@@ -1,4 +1,4 @@
-{{- /* What the pods of the Deployment and the pod of `helm test` have in common. */ -}}
+{{- /* The settings that the pods of the Deployment and the pod of `helm test` share. */ -}}
 
 {{- define "endpoint.pod" -}}
 {{- $beacon := include "endpoint.beacon" . | fromYaml }}

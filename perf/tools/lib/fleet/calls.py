@@ -27,7 +27,7 @@ INTERVAL_S = 5
 
 @dataclasses.dataclass
 class Tally:
-    """What has become of callers and open connections."""
+    """The outcomes of callers and open connections."""
 
     callers: int = 0
     failed: int = 0  # reset, closed, given a wrong byte, or left waiting

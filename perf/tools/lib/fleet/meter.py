@@ -1,4 +1,4 @@
-"""What the processes of a fleet use and say, added up over their restarts."""
+"""The resource use and the messages of a fleet's processes, added up over their restarts."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Meter:
     def __init__(self, site: Site) -> None:
         self.roles = {"relays": site.relays, "bridges": site.bridges, "brokers": site.brokers}
         self.usage = Usage()
-        # What has been counted so far.
+        # The totals so far.
         self.cpu_s: dict[int, float] = {}
         self.links: dict[int, int] = {}
         self.log_bytes: dict[Part, int] = {}

@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 from typing import Callable
 
-# The inbound ports of each host: those of the guide, ssh, and those of the store's cluster and of ACME.
+# The inbound ports of each host: the guide's ports, and the ports for ssh, the store's cluster and ACME.
 RELAY_PORTS, STORE_PORTS = "22, 80, 443, 7800, 7801, 9443", "22, 8200, 8201, 9444"
 PORTS = {"workstation": "14000, 15000", "relay1": RELAY_PORTS, "relay2": RELAY_PORTS, "relay3": RELAY_PORTS,
          "bao1": STORE_PORTS, "bao2": STORE_PORTS, "app": "22, 9445", "relay4": RELAY_PORTS}  # fmt: skip

@@ -1,4 +1,4 @@
-"""What the guide expects to be there: a store of two nodes, and a public CA. Vault and pebble stand for them."""
+"""The systems that the guide expects: a store of two nodes, and a public CA. Vault and pebble stand for them."""
 from __future__ import annotations
 
 import json

@@ -40,7 +40,7 @@ record Chart(Path folder) {
     }
   }
 
-  /// What helm prints after an installation with these values.
+  /// The notes that helm prints after an installation with these values.
   String notes(JsonObject values) throws IOException {
     Path file = Files.createTempFile("values", ".yaml");
     try {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// What both charts must do with each set of values.
+/// The rules that both charts must follow with each set of values.
 final class ChartRules {
   private ChartRules() {}
 

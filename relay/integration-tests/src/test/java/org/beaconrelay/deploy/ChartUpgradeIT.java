@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What a chart decides from the objects that are installed.
+/// The decisions of a chart that depend on the installed objects.
 @Tag("system")
 @Tag("containers")
 final class ChartUpgradeIT {

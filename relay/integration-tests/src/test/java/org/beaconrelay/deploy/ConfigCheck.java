@@ -121,7 +121,7 @@ record ConfigCheck(int exitCode, List<String> lines) {
     }
   }
 
-  /// What `beacon invite` prints.
+  /// The output of `beacon invite`.
   private static String invitation() throws IOException, InterruptedException {
     Path bridge = Files.createTempDirectory("bridge");
     try {

@@ -51,7 +51,7 @@ final class DashboardIT {
         : Stream.empty();
   }
 
-  /// Those of the panels whose title matches, with values for Grafana's variables.
+  /// The queries of the panels whose title matches, with values for Grafana's variables.
   private static List<String> queries(String title) throws IOException {
     String json = Files.readString(Release.PROJECT.resolve("deploy/monitoring/dashboard.json"));
     return objects(JsonParser.parseString(json).getAsJsonObject(), "panels")

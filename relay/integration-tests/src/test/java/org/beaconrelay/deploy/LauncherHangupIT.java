@@ -70,7 +70,7 @@ final class LauncherHangupIT {
     assertProtectsOnlyServices(CHECKOUT);
   }
 
-  /// @return what Java prints, if it starts
+  /// @return Java's output, if it starts
   private String afterBuildInATerminal(String build) throws Exception {
     Files.writeString(
         folder.resolve("bin/native-config/build"), "build_if_changed() { %s; }".formatted(build));

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
-/// What a chart creates in a cluster.
+/// The objects that a chart creates in a cluster.
 record Manifests(List<JsonObject> all) {
   static Manifests parse(String yaml) {
     return new Manifests(Yaml.readAll(yaml));

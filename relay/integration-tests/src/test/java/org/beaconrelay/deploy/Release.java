@@ -10,7 +10,7 @@ import org.beaconrelay.app.fixtures.ProjectFiles;
 
 /// The packages of this build, in `target/release`.
 ///
-/// @param tree what all packages have in common, unpacked, for the architecture of this machine
+/// @param tree the files that all packages share, unpacked, for the architecture of this machine
 record Release(Path tree) {
   static final Path PROJECT = ProjectFiles.root();
 

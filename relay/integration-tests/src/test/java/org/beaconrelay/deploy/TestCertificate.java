@@ -27,7 +27,7 @@ record TestCertificate(
 
   /// The certificate that cert-manager makes for a resource.
   ///
-  /// @param issuers those of the chart; others are of the type CA
+  /// @param issuers the chart's issuers; others are of the type CA
   static TestCertificate of(JsonObject resource, List<JsonObject> issuers) {
     JsonObject spec = resource.getAsJsonObject("spec");
     List<String> usages = Manifests.texts(spec, "usages");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UnfitHostTest {
   @TempDir private Path folder;
 
-  /// @param host what uname prints
+  /// @param host the output of uname
   /// @param script has the checkout in `$0`
   private String refusal(String host, String script) throws Exception {
     String uname =

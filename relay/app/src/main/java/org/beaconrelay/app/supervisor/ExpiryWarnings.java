@@ -31,7 +31,7 @@ public final class ExpiryWarnings {
   private @Nullable X509Certificate known;
   private long given;
 
-  /// @param advice what expires and what to do; `%s` stands for the time
+  /// @param advice the text of the warning, with the remedy; `%s` stands for the time
   ExpiryWarnings(String advice) {
     this.advice = advice;
   }
@@ -39,7 +39,7 @@ public final class ExpiryWarnings {
   /// Warns until the process ends.
   ///
   /// @param inUse the certificate in use that expires first; null for none
-  /// @param advice what expires and what to do; `%s` stands for the time
+  /// @param advice the text of the warning, with the remedy; `%s` stands for the time
   public static void warnUntilExit(
       Supplier<@Nullable X509Certificate> inUse, String advice, Terminal terminal) {
     ExpiryWarnings warnings = new ExpiryWarnings(advice);

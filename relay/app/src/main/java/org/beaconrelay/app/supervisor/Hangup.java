@@ -9,7 +9,8 @@ import org.beaconrelay.base.threads.Failures;
 import org.beaconrelay.base.threads.Waits;
 import org.beaconrelay.server.linux.SignalActions;
 
-/// SIGHUP, which asks a service to read its files again. Only that of a closing terminal stops it.
+/// SIGHUP, which asks a service to read its files again. It stops the service only if it comes from
+/// a closing terminal.
 ///
 /// The JVM would end on SIGHUP, so the launchers start a service with the signal ignored. That
 /// loses no reload, because [#receive] comes before any file is read.

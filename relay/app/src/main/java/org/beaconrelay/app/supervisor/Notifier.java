@@ -67,13 +67,13 @@ public final class Notifier {
     }
   }
 
-  /// Once a restart has ended the script `serve`, systemd takes READY=1 for that of the next
+  /// Once a restart has ended the script `serve`, systemd would attribute READY=1 to the next
   /// process.
   private boolean hasFirstParent() {
     return parent == Supervisor.parentPid();
   }
 
-  /// Replaces what `systemctl status` shows.
+  /// Replaces the status text that `systemctl status` shows.
   public void status(Object status) {
     send("STATUS=" + status);
   }

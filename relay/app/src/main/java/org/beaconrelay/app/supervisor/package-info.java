@@ -1,5 +1,5 @@
-/// What a service does for its supervisor, such as systemd: it reads its files again on SIGHUP, and
-/// reports its state.
+/// The duties of a service to its supervisor, such as systemd: it reads its files again on SIGHUP,
+/// and reports its state.
 @NullMarked
 package org.beaconrelay.app.supervisor;
 

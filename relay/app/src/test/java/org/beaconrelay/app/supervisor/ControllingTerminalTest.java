@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which SIGHUP counts as that of a closing terminal, in simulated time.
+/// The rule that attributes a SIGHUP to a closing terminal, in simulated time.
 final class ControllingTerminalTest {
   private static final int PTS_0 = 34_816;
   private static final int NONE = 0;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the optimizing compiler (C2) compiles in bridge and broker.
+/// The methods that the optimizing compiler (C2) compiles in bridge and broker.
 @Tag("slow")
 final class DataPathCompilerIT {
   private static final Pattern ALLOWED = Pattern.compile("MaxNodeLimit,([\\w.]+)\\*?::\\*,80000");

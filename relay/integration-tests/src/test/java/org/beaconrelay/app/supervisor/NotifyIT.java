@@ -16,7 +16,7 @@ import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What services report to systemd: sd_notify(3).
+/// The states that services report to systemd: sd_notify(3).
 @Needs("python3")
 final class NotifyIT {
   @TempDir private Path folder;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// SIGHUP makes services reload their files. Only that of a closing terminal stops them.
+/// SIGHUP makes services reload their files. It stops them only if their terminal closes.
 @ExtendWith(Stalls.class)
 @Tag("slow")
 final class ReloadIT {

@@ -7,7 +7,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 
-/// What the process does on a signal: signal(7).
+/// The disposition of signals: signal(7).
 ///
 /// It links its one function itself. Bridge and broker call it at each start, and need none of the
 /// many that [Libc] links.
