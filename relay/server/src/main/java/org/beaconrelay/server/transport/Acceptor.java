@@ -43,7 +43,8 @@ public final class Acceptor implements ReadyListener {
   private static final int BATCH = 16;
 
   /// The pause between two batches. It must not be zero: an event loop that never sleeps keeps its
-  /// processor until the kernel's next tick, which takes milliseconds.
+  /// processor until the kernel's next tick, which takes milliseconds. In a flood, this pause
+  /// halves the 99th percentile of honest answers. With 1 ms, new links would wait for seconds.
   private static final long BATCH_PAUSE_NS = 100_000;
 
   /// The pause when others are served first: the time for some dozen handshakes.
