@@ -118,6 +118,30 @@ final class ReleaseIT {
         .contains("beacon broker");
   }
 
+  /// Java ignores unknown options, so that a platform can name any collector. That would also hide
+  /// a misspelt option of Beacon. Java reads `_JAVA_OPTIONS` last.
+  @Test
+  @Needs(value = "unshare", root = true)
+  void javaKnowsAllOptionsOfPackageUnitsAndImage() throws Exception {
+    unpackImage();
+    for (String role : List.of("relay", "bridge", "broker")) {
+      assertThat(release.tree().resolve("systemd/beacon-" + role + ".service"))
+          .content()
+          .as("the unit adds no options to those of the package's launcher")
+          .containsPattern("\nExecStart=\\S+ /usr/bin/beacon ")
+          .doesNotContain("JAVA_");
+      for (String launcher :
+          List.of(
+              "\"$0\"/bin/beacon",
+              "unshare --mount --mount-proc --root=. /usr/lib/beacon/bin/beacon")) {
+        String start = "_JAVA_OPTIONS=-XX:-IgnoreUnrecognizedVMOptions " + launcher + " $1 --help";
+        assertThat(run("sh", "-c", start, release.tree().toString(), role))
+            .contains("Usage: beacon " + role)
+            .doesNotContain("VM warning"); // of an option that Java has deprecated or removed
+      }
+    }
+  }
+
   /// Platforms add agents to these variables of every pod. Other options in them stay in effect.
   @Test
   @Needs(value = "unshare", root = true)

@@ -70,6 +70,17 @@ final class LauncherIT {
         .containsPattern(" NewSize += " + (youngMib << 20) + " ");
   }
 
+  /// Java ignores unknown options, so that a platform can name any collector. That would also hide
+  /// a misspelt option of Beacon. Java reads `_JAVA_OPTIONS` last.
+  @ParameterizedTest
+  @ValueSource(strings = {"relay", "bridge", "broker"})
+  void javaKnowsAllOptionsOfEachRole(String role) throws Exception {
+    String strict = "_JAVA_OPTIONS=-XX:-IgnoreUnrecognizedVMOptions ";
+    assertThat(run(strict + "\"$folder/beacon\" " + role + " --help 2>&1"))
+        .contains("Usage: beacon " + role)
+        .doesNotContain("VM warning"); // of an option that Java has deprecated or removed
+  }
+
   /// docker compose writes them for variables that are not set.
   @Test
   void ignoresEmptyVariables() throws Exception {
