@@ -75,6 +75,9 @@ public final class CommandLines {
   /// Creates the command that the arguments begin with, or all commands if there is none. Creating
   /// all would slow down the start of a relay.
   public static CommandLine create(String... arguments) {
+    // Options of these types name their own converter. picocli would load all of them at each
+    // start.
+    System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     CommandSpec root = CommandSpec.create().name("beacon").interpolateVariables(false);
     root.usageMessage()
         .header(

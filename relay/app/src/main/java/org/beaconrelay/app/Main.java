@@ -5,6 +5,7 @@ import java.security.Provider;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.beaconrelay.app.commands.VersionCommand;
 import org.beaconrelay.app.commands.relay.RelayCommand;
@@ -29,27 +30,35 @@ public final class Main {
 
   private Main() {}
 
-  public static void main(String[] arguments) {
+  public static void main(String[] given) {
     // For the store's client and the health checks. The JDK reads it once, at the first use of any
     // HTTP client.
     System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
-    String command = arguments.length > 0 ? arguments[0] : "";
+    String[] arguments = withHelpAsOption(given);
+    String command = given.length > 0 ? given[0] : "";
     boolean isRelay = command.equals(RelayCommand.NAME);
     boolean isEndpoint = ENDPOINTS.contains(command);
     Supplier<Provider> curves = isEndpoint ? Preload.start() : NativeCurves::load;
+    Terminal terminal = Terminal.ofProcess();
+    // On another thread, because Hangup needs this one for a tenth of a service's start.
+    CompletableFuture<CommandLine> commandLine =
+        CompletableFuture.supplyAsync(
+            () -> {
+              NativeCurves.install(curves, terminal::warn);
+              return CommandLines.create(arguments);
+            },
+            Thread.ofPlatform().daemon().name("beacon-commands")::start);
     if (isRelay || isEndpoint) {
       Hangup.receive();
     }
     if (isRelay) {
-      // In the background, while the command line is parsed. Not beside Hangup, which also links a
-      // native function: two threads could block each other in the linker's initializers.
+      // Only after Hangup, which also links a native function: two threads could block each other
+      // in the linker's initializers.
       Relay.prepare();
     }
-    Terminal terminal = Terminal.ofProcess();
-    NativeCurves.install(curves, terminal::warn);
     int exitCode = ExitCode.FAILURE;
     try {
-      exitCode = run(terminal, arguments);
+      exitCode = run(terminal, commandLine.join(), arguments);
     } catch (RuntimeException | Error e) {
       Failures.reportFatal(e); // the other threads of a service would go on without this one
     }
@@ -61,8 +70,11 @@ public final class Main {
   ///
   /// @return an [ExitCode]
   public static int run(Terminal terminal, String... given) {
-    String[] arguments = given.length > 0 && given[0].equals(HELP) ? helpOf(given) : given;
-    CommandLine commandLine = CommandLines.create(arguments);
+    String[] arguments = withHelpAsOption(given);
+    return run(terminal, CommandLines.create(arguments), arguments);
+  }
+
+  private static int run(Terminal terminal, CommandLine commandLine, String[] arguments) {
     try {
       UsageErrors.refuseInvitations(commandLine, arguments);
       ParseResult parsed = commandLine.parseArgs(arguments);
@@ -84,7 +96,10 @@ public final class Main {
   }
 
   /// `help COMMAND` means `COMMAND --help`.
-  private static String[] helpOf(String... arguments) {
+  private static String[] withHelpAsOption(String... arguments) {
+    if (arguments.length == 0 || !arguments[0].equals(HELP)) {
+      return arguments;
+    }
     String[] moved = Arrays.copyOfRange(arguments, 1, arguments.length + 1);
     moved[moved.length - 1] = "--help";
     return moved;

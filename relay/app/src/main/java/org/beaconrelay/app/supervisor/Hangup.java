@@ -29,8 +29,9 @@ public final class Hangup {
 
   /// Makes this process receive SIGHUP. Call it on a thread that lives as long as the process.
   public static void receive() {
+    Runnable reload = RECEIVED::release;
     // This also replaces the JVM's own handler, which it has stored even for an ignored signal.
-    boolean wasIgnored = !Signals.handle("HUP", RECEIVED::release);
+    boolean wasIgnored = !Signals.handle("HUP", reload);
     if (wasIgnored) {
       SignalActions.catchAndDiscard(SIGHUP);
     }
@@ -38,7 +39,7 @@ public final class Hangup {
     ControllingTerminal terminal =
         new ControllingTerminal(Path.of("/proc/self/stat"), Waits::sleep);
     if (isUnderNohup || !terminal.isAttached()) {
-      Signals.handle("HUP", RECEIVED::release);
+      Signals.handle("HUP", reload);
     } else {
       Signals.handle("HUP", () -> stopOrReload(terminal));
       Thread.ofPlatform()

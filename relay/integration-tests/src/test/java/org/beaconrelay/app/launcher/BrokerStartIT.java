@@ -18,16 +18,35 @@ final class BrokerStartIT {
 
   private record Initialized(String name, String thread) {}
 
+  private static FirstAnswer logs;
   private static List<Initialized> classes;
 
   @BeforeAll
   static void startABroker(@TempDir Path folder) throws Exception {
-    classes =
-        INITIALIZED
-            .matcher(FirstAnswer.logging("class+init", folder).brokerLog())
-            .results()
-            .map(line -> new Initialized(line.group(1), line.group(2)))
-            .toList();
+    logs = FirstAnswer.logging("class+init", folder);
+    classes = parse(logs.brokerLog());
+  }
+
+  private static List<Initialized> parse(String log) {
+    return INITIALIZED
+        .matcher(log)
+        .results()
+        .map(line -> new Initialized(line.group(1), line.group(2)))
+        .toList();
+  }
+
+  /// Meanwhile, the main thread links a native function for SIGHUP. Two threads could block each
+  /// other in the linker's initializers.
+  @Test
+  void eachRoleCreatesItsCommandOnAThreadThatLeavesTheLinkerAlone() {
+    for (String log : List.of(logs.relayLog(), logs.bridgeLog(), logs.brokerLog())) {
+      assertThat(
+              parse(log).stream()
+                  .filter(each -> each.thread().equals("beacon-commands"))
+                  .map(Initialized::name))
+          .contains("org/beaconrelay/app/CommandLines")
+          .noneMatch(name -> name.contains("/foreign/") || name.startsWith("io/netty/"));
+    }
   }
 
   @Test
