@@ -44,12 +44,11 @@ public record IdentityConfig(
   public static IdentityConfig parse(OptionReader in, Role role) {
     List<Option<?>> ofFiles =
         List.of(EndpointOptions.CA, EndpointOptions.CERT, EndpointOptions.KEY);
+    boolean hasStore = role == Role.BRIDGE && in.isGiven(StoreOptions.ADDRESS);
     boolean isKept =
-        Stream.of(EndpointOptions.KEPT_IDENTITY, StoreOptions.ADDRESS, BrokerOptions.INVITE)
-            .anyMatch(in::isGiven);
+        hasStore || in.isGiven(EndpointOptions.KEPT_IDENTITY) || in.isGiven(BrokerOptions.INVITE);
     if (isKept) {
-      String other =
-          in.isGiven(StoreOptions.ADDRESS) ? "--identity-store" : "--identity or --invite";
+      String other = hasStore ? "--identity-store" : "--identity or --invite";
       ofFiles.forEach(
           option ->
               in.refuse(option, "cannot be combined with %s: remove one of them".formatted(other)));

@@ -31,6 +31,7 @@ import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.fixtures.TestPki;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionReader;
 import org.beaconrelay.app.options.OptionSet;
@@ -360,6 +361,22 @@ final class EndpointConfigTest {
     OptionReader enough = bridge();
     CheckedEndpoint.checkDescriptors(enough, 100_000, Integer.MAX_VALUE);
     assertThat(enough.warnings()).isEmpty();
+  }
+
+  /// `beacon check` takes the options of both roles, also from the variables of an operator's
+  /// shell.
+  @Test
+  void aStoreDoesNotChangeTheIdentityOfABroker() {
+    OptionReader in =
+        values(
+            CheckOptions.ALL,
+            "broker",
+            "--listen",
+            "127.0.0.1:0",
+            "--identity-store",
+            "https://store");
+    assertThat(checkBroker(in).endpoint().identities()).hasSize(1);
+    assertThat(in.problems().lines()).isEmpty();
   }
 
   @Test

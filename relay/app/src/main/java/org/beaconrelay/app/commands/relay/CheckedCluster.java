@@ -38,12 +38,13 @@ record CheckedCluster(ClusterSettings settings, ClusterIdentity identity) {
       }
       return null;
     }
-    if (listen.getPort() == HostPorts.MAX_PORT) {
+    boolean isLastPort = listen.getPort() == HostPorts.MAX_PORT;
+    if (isLastPort) {
       findings.refuse(ClusterOptions.LISTEN, "must leave the next port for hops: use a lower one");
     }
     List<MemberName> members = members(config, listen.getPort(), findings);
     ClusterIdentity identity = identity(config, findings);
-    return members.isEmpty() || identity == null
+    return isLastPort || members.isEmpty() || identity == null
         ? null
         : new CheckedCluster(
             new ClusterSettings(listen, members, HostNames::lookUpOrLast, identity, requireProof),

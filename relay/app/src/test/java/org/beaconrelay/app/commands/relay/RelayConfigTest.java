@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.commands.doctor.Host;
@@ -22,6 +23,8 @@ import org.beaconrelay.app.options.Problems;
 import org.beaconrelay.app.options.Purpose;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.base.pki.KeyedCertificate;
+import org.beaconrelay.base.pki.SelfSigned;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.DescriptorPlan;
 import org.beaconrelay.server.HeapNeeds;
@@ -333,6 +336,28 @@ final class RelayConfigTest {
             "needs --cluster-cert FILE too",
             "needs --cluster-ca FILE too",
             "no such file");
+  }
+
+  @Test
+  void refusesTheLastPortForReplicasIfAllElseIsRight(@TempDir Path keys) throws Exception {
+    KeyedCertificate own =
+        SelfSigned.make("replica", List.of("replica.test"), InstantSource.system());
+    Path chain = Files.writeString(keys.resolve("replica.pem"), own.certificatePem());
+    Path key = Files.writeString(keys.resolve("replica.key"), own.keyPem());
+    String flags =
+        "--cluster-listen 127.0.0.1:65535 --cluster-dns replica.test --cluster-cert %s --cluster-ca"
+            + " %1$s --cluster-key %s";
+    assertThat(problemsOf(flags.formatted(chain, key).split(" ", -1)))
+        .containsExactly(
+            "flag --cluster-listen \"127.0.0.1:65535\": must leave the next port for hops: use a"
+                + " lower one");
+  }
+
+  /// `--check-config` has to refuse each value that a start refuses.
+  @ParameterizedTest
+  @ValueSource(strings = {"--log-level", "--delay-bursts"})
+  void refusesABadValueThatNothingNeedsYet(String flag) {
+    assertThat(problemsOf(flag, "loud")).singleElement().asString().startsWith("flag " + flag);
   }
 
   @Test
