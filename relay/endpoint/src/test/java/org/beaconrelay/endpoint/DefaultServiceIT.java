@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A service without a name beside named ones.
 @Tag("slow")
@@ -48,8 +49,6 @@ final class DefaultServiceIT extends ClosesParts {
   private final RecordingObserver bridgeSaid = new RecordingObserver();
   private final RecordingObserver brokerSaid = new RecordingObserver();
   private final Queue<AccessEvent.What> log = new ConcurrentLinkedQueue<>();
-
-  private Set<String> earlier = Set.of();
 
   DefaultServiceIT() throws Exception {}
 
@@ -83,7 +82,7 @@ final class DefaultServiceIT extends ClosesParts {
                 maxConnections)
             .with(
                 IDENTITIES.bridgeIdentity(),
-                _ -> new BrokerRules.AdmittedBroker("a", Set.of(allowed), earlier));
+                _ -> new BrokerRules.AdmittedBroker("a", Set.of(allowed)));
     Bridge bridge = keep(Bridge.prepare(settings, bridgeSaid, event -> log.add(event.what())));
     bridge.startListening();
     bridgeSaid.awaitReady();
@@ -247,7 +246,6 @@ final class DefaultServiceIT extends ClosesParts {
                 .contains("no bridge offers this broker a default service"));
   }
 
-  /// Such a bridge sends the same as one of 0.7.0, and would answer an empty name with `db`.
   @Test
   void anOnlyServiceWithANameIsNotTheDefault() throws Exception {
     startBridge(List.of(tcp("db", db)), 10);
@@ -285,6 +283,10 @@ final class DefaultServiceIT extends ClosesParts {
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThat(first.accepted()).isZero();
     bridgeSaid.awaitProblem("it may not use the service \"%s\"".formatted(port));
+    assertThat(log)
+        .filteredOn(AccessEvent.Refused.class::isInstance)
+        .extracting("service")
+        .containsOnly(port);
   }
 
   /// The bridge has `db`, but neither `none` nor `other`.
@@ -305,44 +307,19 @@ final class DefaultServiceIT extends ClosesParts {
     assertThat(broker.status().serviceFault(wanted)).contains("`beacon change`");
   }
 
-  /// Asks with an empty name, whatever the bridge offers, as an invited broker of 0.7.0 does.
-  private RawPeer askWithoutAName() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"db", "5432", ServiceOffer.NO_DEFAULT})
+  void aBridgeRefusesAnEmptyNameIfItsOnlyServiceHasAName(String name) throws Exception {
+    startBridge(List.of(tcp(name, db)), 10, name);
     RawPeer broker =
         keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION));
     broker.greet();
+
     broker.send(RawPeer.open(1, 0));
-    return broker;
-  }
 
-  @Test
-  void anOlderBrokerKeepsTheNamedServiceThatItHasHad() throws Exception {
-    earlier = Set.of("db");
-    startBridge(List.of(tcp("db", db)), 10);
-
-    askWithoutAName().await(RawPeer.OPENED);
-
-    bridgeSaid.awaitProblem("broker a has a --listen without a name, which still gets \"db\"");
-  }
-
-  @Test
-  void anOlderBrokerDoesNotGetTheServiceThatIsLeft() throws Exception {
-    earlier = Set.of(ServiceOffer.listedDefault(port), "db");
-    startBridge(List.of(tcp("db", db)), 10);
-
-    askWithoutAName().await(RawPeer.REFUSED);
-
+    assertThat(broker.await(RawPeer.OPENED, RawPeer.REFUSED).type()).isEqualTo(RawPeer.REFUSED);
     assertThat(db.accepted()).isZero();
     bridgeSaid.awaitProblem(ASKS_FOR_DEFAULT);
-  }
-
-  @Test
-  void isReachedWhateverTheBrokerHasHadBefore() throws Exception {
-    earlier = Set.of("db");
-    startBridge();
-
-    assertThat(call(broker(""), 0)).isEqualTo(FIRST);
-    assertThat(brokerSaid.problems()).isEmpty();
-    assertThat(bridgeSaid.problems()).isEmpty();
   }
 
   @Test
@@ -356,7 +333,6 @@ final class DefaultServiceIT extends ClosesParts {
 
   @Test
   void aNameThatLooksLikeAPortMakesNoDefault() throws Exception {
-    earlier = Set.of(ServiceOffer.listedDefault(port));
     Broker broker = brokerAfterChangeTo(tcp("0", db));
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);

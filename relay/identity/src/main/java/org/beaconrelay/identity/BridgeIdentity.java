@@ -471,17 +471,12 @@ public abstract class BridgeIdentity {
   public List<InvitedBroker> changeServices(List<String> names, Set<String> allowed)
       throws IOException, PkiException {
     requireNamed(names);
-    String saved = readText(SERVICES);
     long nowMs = clock.millis();
     changeNamed(
         Set.copyOf(names),
         broker ->
             broker.denied() == null
-                ? broker.withServices(
-                    broker
-                        .serviceList()
-                        .changedTo(
-                            allowed, OldListeners.meantBy(broker.serviceList(), saved), nowMs))
+                ? broker.withServices(broker.serviceList().changedTo(allowed, nowMs))
                 : broker);
     return requireNamed(names);
   }

@@ -70,10 +70,6 @@ public final class InvitedBrokers implements BrokerRules {
 
   private final AtomicBoolean isReadOnly = new AtomicBoolean();
 
-  /// The saved text of the offered services. It is read once, because the words that [OldListeners]
-  /// needs never change.
-  private volatile @Nullable String offered;
-
   /// @param lifetime of the certificates that it issues
   /// @param log gets a line for each
   public InvitedBrokers(
@@ -128,13 +124,7 @@ public final class InvitedBrokers implements BrokerRules {
   @Override
   public AdmittedBroker admit(X509Certificate certificate) throws IOException {
     InvitedBroker broker = requireAccess(certificate);
-    ServiceList list = broker.serviceList();
-    String saved = offered;
-    if (saved == null) {
-      saved = identity.readText(BridgeIdentity.SERVICES);
-      offered = saved;
-    }
-    return new AdmittedBroker(broker.name(), list.allowed(), OldListeners.meantBy(list, saved));
+    return new AdmittedBroker(broker.name(), broker.serviceList().allowed());
   }
 
   private InvitedBroker requireAccess(X509Certificate certificate) throws IOException {

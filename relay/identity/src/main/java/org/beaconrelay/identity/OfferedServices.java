@@ -21,15 +21,10 @@ import org.beaconrelay.machines.tunnel.ServiceOffer;
 /// Each bridge adds its own services. It cannot know whether another bridge still offers the
 /// others, so it *asks*: it marks them with `?`. A bridge that offers a marked service removes the
 /// mark. Services that are still marked some refreshes later are deleted. Bridges that all offer
-/// the same write nothing.
+/// the same write nothing. Other words, such as `vault#1` from earlier releases, are skipped.
 ///
 /// **Thread:** one at a time; blocks.
 public final class OfferedServices {
-
-  /// The mark of the words that [OldListeners] reads. Bridges of 0.7.0 need them, also after a
-  /// rollback.
-  private static final String NUMBERED = "#";
-
   /// How many refreshes other bridges have to remove a mark.
   static final int ANSWER_ROUNDS = 4;
 
@@ -81,8 +76,7 @@ public final class OfferedServices {
       edit(
           words -> {
             Set<String> others = new TreeSet<>(words);
-            others.removeIf(
-                word -> own.contains(word) || word.endsWith(ASKED) || word.contains(NUMBERED));
+            others.removeIf(word -> own.contains(word) || !ServiceList.isEntry(word));
             words.removeAll(others);
             others.forEach(word -> words.add(word + ASKED));
           });
@@ -128,7 +122,7 @@ public final class OfferedServices {
       SortedSet<String> offered = identity.offered();
       offered.addAll(own);
       // The earliest time, so that this never replaces a list that an operator has chosen.
-      ServiceList list = ServiceList.of(Set.of()).changedTo(offered, Set.of(), 1);
+      ServiceList list = ServiceList.of(Set.of()).changedTo(offered, 1);
       identity.changeNamed(
           names, broker -> broker.awaitsServices() ? broker.withServices(list) : broker);
     }

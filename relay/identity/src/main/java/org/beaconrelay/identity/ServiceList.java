@@ -2,7 +2,6 @@ package org.beaconrelay.identity;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -18,12 +17,12 @@ import org.beaconrelay.machines.tunnel.ServiceOffer;
 /// | `db` | the service of this name |
 /// | `default:8200` | the default service, while it has this port. The word `8200` then means no more |
 /// | `*` | every service, whatever names the line has |
-/// | `~vault` | no access, but see [#meantBefore] |
+/// | `~vault` | nothing; earlier releases have stored it |
 /// | `@1767225600000` | when the list was changed, in milliseconds since 1970 |
 public record ServiceList(SortedSet<String> words) {
-  static final String ALL = "*";
+  private static final String ALL = "*";
   private static final String CHANGED = "@";
-  private static final String MEANT = "~";
+  private static final String UNUSED = "~";
 
   public ServiceList {
     words = Collections.unmodifiableSortedSet(new TreeSet<>(words));
@@ -61,7 +60,7 @@ public record ServiceList(SortedSet<String> words) {
     entries.removeIf(
         word ->
             isTime(word)
-                || word.startsWith(MEANT)
+                || word.startsWith(UNUSED)
                 || words.contains(ServiceOffer.listedDefault(word)));
     return entries;
   }
@@ -79,22 +78,11 @@ public record ServiceList(SortedSet<String> words) {
         .orElse(0);
   }
 
-  /// What [OldListeners] can have reached before the list was changed.
-  SortedSet<String> meantBefore() {
-    return words.stream()
-        .filter(word -> word.startsWith(MEANT))
-        .map(word -> word.substring(MEANT.length()))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
   /// The list that replaces this one. Its time is later even if clocks differ.
   ///
   /// @param allowed see [#allowed]
-  /// @param meant see [#meantBefore]
-  ServiceList changedTo(Collection<String> allowed, Set<String> meant, long nowMs) {
+  ServiceList changedTo(Collection<String> allowed, long nowMs) {
     SortedSet<String> next = new TreeSet<>(of(allowed).words);
-    // With two of them, such a listener gets no named service. More would change nothing.
-    meant.stream().limit(2).forEach(service -> next.add(MEANT + service));
     if (allowed.isEmpty()) {
       next.add(ALL);
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.beaconrelay.base.net.HostPort;
 import org.beaconrelay.endpoint.bridge.NamedService;
@@ -98,6 +99,30 @@ final class ServicesTest {
 
     run(30, restarted); // the other one has ended
     assertThat(site.another().offered()).containsExactly("vault");
+  }
+
+  @Test
+  void theNumberedWordsOfEarlierReleasesAreNoServicesAndStay() throws Exception {
+    site.folder().changeText("services", _ -> "!vault#0 default:8200 default:8200#2 vault#1\n");
+
+    run(OfferedServices.ANSWER_ROUNDS + 2, start("db"));
+
+    assertThat(servicesOf(invite("broker"))).containsExactly("db");
+    assertThat(site.another().readText("services"))
+        .isEqualTo("!vault#0 db default:8200#2 vault#1\n");
+  }
+
+  @Test
+  void aWordWithATildeGivesNoAccessAndEndsWithTheNextChange() throws Exception {
+    X509Certificate broker = site.invite("broker").certificate();
+    ServiceList stored = new ServiceList(new TreeSet<>(Set.of("@1", "db", "~*", "~vault")));
+    site.another().changeNamed(Set.of("broker"), each -> each.withServices(stored));
+    assertThat(servicesOf(broker)).containsExactly("db");
+
+    change("broker", "mail");
+
+    assertThat(servicesOf(broker)).containsExactly("mail");
+    assertThat(saved(broker).toText()).doesNotContain("~");
   }
 
   @Test

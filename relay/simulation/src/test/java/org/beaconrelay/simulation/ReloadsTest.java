@@ -174,7 +174,6 @@ final class ReloadsTest {
 
   // ---- what brokers are offered
 
-  /// An only service answers an empty name, for the brokers of 0.7.0.
   @Test
   void aCallerOfARemovedDefaultServiceDoesNotReachTheOnlyOtherInItsNextTunnel() {
     world.excuses.allow(CallerRefusal.UNKNOWN_SERVICE);

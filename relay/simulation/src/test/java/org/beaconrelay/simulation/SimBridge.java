@@ -207,9 +207,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     } else if (denial != null) {
       peer.onDenied(denial);
     } else if (allowUs > 0) {
-      time.afterUs(allowUs, () -> peer.onAllowed("", new ServiceRights(allowedServices, Set.of())));
+      time.afterUs(allowUs, () -> peer.onAllowed("", new ServiceRights(allowedServices)));
     } else {
-      peer.onAllowed("", new ServiceRights(allowedServices, Set.of()));
+      peer.onAllowed("", new ServiceRights(allowedServices));
     }
   }
 

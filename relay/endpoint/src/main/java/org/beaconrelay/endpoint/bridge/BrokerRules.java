@@ -19,12 +19,7 @@ public interface BrokerRules {
   ///
   /// @param name what its operator calls it; empty if it has no name
   /// @param services see [ServiceRights#listed]
-  /// @param earlier see [ServiceRights#earlier]
-  record AdmittedBroker(String name, Set<String> services, Set<String> earlier) {
-    public AdmittedBroker(String name, Set<String> services) {
-      this(name, services, Set.of());
-    }
-  }
+  record AdmittedBroker(String name, Set<String> services) {}
 
   /// A certificate that a broker gets.
   ///

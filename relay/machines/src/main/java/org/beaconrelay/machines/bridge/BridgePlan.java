@@ -320,12 +320,8 @@ public final class BridgePlan {
                 .formatted(request.peer()));
         calls.refuse(request, Refusal.STOPPING);
       } else if (calls.checkAccess(request) && phase != Phase.CLOSED) {
-        if (!request.peer().access.services().answers(request.open().service())) {
+        if (!request.peer().access.services().has(request.open().service())) {
           outdated.hurry(request.peer());
-        }
-        String warning = request.peer().access.takeWarning(request.open().service());
-        if (warning != null) {
-          events.onProblem(warning);
         }
         queue.add(request, loop.nowMs()); // after close, the tunnel ends without an answer
       }

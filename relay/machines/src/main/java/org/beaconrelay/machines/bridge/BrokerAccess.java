@@ -48,10 +48,6 @@ final class BrokerAccess {
   /// What the rules have allowed at the last check; null before the first, and for an enrolment.
   private @Nullable ServiceRights rights;
 
-  /// The name of the bridge's default service when the broker got [#services]; empty for none.
-  private String defaultAtAdmission = "";
-
-  private boolean isWarned;
   private boolean isBeingChecked;
 
   /// Whether a check is needed, even if one is running: that may have read the rules too early.
@@ -102,12 +98,11 @@ final class BrokerAccess {
     if (!link.isCertified()) {
       return object(Refusal.NO_ACCESS, "a certificate of its tunnel has expired");
     }
-    if (services.answers(service)) {
+    if (services.has(service)) {
       String meant = services.resolve(service);
       Service row = table.get().find(meant);
       // A named service can be called like the default one that the broker means.
-      boolean meansDefault = service.isEmpty() && meant.equals(defaultAtAdmission);
-      if (row == null || (meansDefault && !row.isDefault())) {
+      if (row == null || (service.isEmpty() && !row.isDefault())) {
         return object(
             Refusal.NO_SUCH_SERVICE, "a reload has removed the service \"%s\"".formatted(meant));
       }
@@ -137,20 +132,6 @@ final class BrokerAccess {
   /// Whether the rules allow the broker this service.
   boolean mayUse(Service service) {
     return rights != null && rights.allow(service);
-  }
-
-  /// The warning for a broker of 0.7.0 whose listener without a name reaches a named service.
-  ///
-  /// @param service as the broker has named it; [#mayOpen] must have allowed it
-  /// @return null if no warning is needed, or this tunnel has had one
-  @Nullable String takeWarning(String service) {
-    if (isWarned || !service.isEmpty() || services.has(service)) {
-      return null;
-    }
-    isWarned = true;
-    return ("%1$s has a --listen without a name, which still gets \"%2$s\". Write --listen"
-            + " ADDRESS=%2$s there before you upgrade it, and before it gets a default service")
-        .formatted(this, services);
   }
 
   private Objection forbid(String service) {
@@ -240,7 +221,6 @@ final class BrokerAccess {
     }
     name = brokerName;
     services = nextOffer();
-    defaultAtAdmission = table.get().offer().defaultName();
     state = State.ADMITTED;
     return true;
   }
@@ -252,12 +232,11 @@ final class BrokerAccess {
 
   /// Whether a new tunnel would have another default service than this one, or none.
   boolean hasOtherDefault() {
-    ServiceOffer next = nextOffer();
-    return (next.has("") || services.has("")) && !next.hasSameDefault(services);
+    return !nextOffer().defaultName().equals(services.defaultName());
   }
 
   private ServiceOffer nextOffer() {
-    return rights == null ? ServiceOffer.NONE : rights.offerOf(table.get().offer());
+    return rights == null ? ServiceOffer.NONE : table.get().offer().limitedTo(rights.listed());
   }
 
   void onDenied() {
@@ -281,8 +260,10 @@ final class BrokerAccess {
 
   /// The service that the broker means by a name, whether or not it may use it. Any thread.
   String meaningOf(String service) {
-    ServiceOffer among = services.answers(service) ? services : table.get().offer();
-    return among.has(service) ? among.resolve(service) : service;
+    if (services.has(service)) {
+      return services.resolve(service);
+    }
+    return table.get().offer().resolve(service.equals(ServiceOffer.NO_DEFAULT) ? "" : service);
   }
 
   /// Empty if the broker has no name, or was never admitted. Any thread.

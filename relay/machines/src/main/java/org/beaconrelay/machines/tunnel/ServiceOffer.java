@@ -18,19 +18,18 @@ import org.beaconrelay.machines.session.ProtocolException;
 /// also decides which service a broker gets if it names none.
 ///
 /// On the wire, each name follows its length (1 byte). An empty name marks the name before it as
-/// the default service. A single service has no mark: it is the default one if its name is a port.
-/// It is listed twice if the bridge refuses an empty name.
+/// the default service. Bridges of 0.8.0 do not mark an only service, so that is also the default
+/// one if its name is a port, unless the name comes twice.
 ///
-/// @param defaultName the one of `names` that is marked as the default service; else empty
-/// @param needsName whether a single service is closed to a broker that names none
-public record ServiceOffer(SortedSet<String> names, String defaultName, boolean needsName) {
+/// @param defaultName the one of `names` that is the default service; empty if there is none
+public record ServiceOffer(SortedSet<String> names, String defaultName) {
   /// The number of names that always fit into the frame.
   public static final int MAX_SERVICES = 60;
 
   public static final ServiceOffer NONE = new ServiceOffer(List.of());
 
-  /// The name that a broker asks for if an empty name would get it a service other than the default
-  /// one. The bridge then refuses the caller, and names the broker in its log.
+  /// The name that a broker asks for in place of an empty one, if the offer has no default service.
+  /// The bridge then refuses the caller, and names the broker in its log.
   public static final String NO_DEFAULT = "0";
 
   public static final String NO_DEFAULT_PROBLEM =
@@ -50,29 +49,21 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
   public static final ServiceOffer ENROLMENT =
       new ServiceOffer(Stream.concat(NEEDED_TO_ENROL.stream(), Stream.of(REPORT)).toList());
 
-  public ServiceOffer(SortedSet<String> names, String defaultName) {
-    this(names, defaultName, false);
-  }
-
   public ServiceOffer(Collection<String> names) {
     this(new TreeSet<>(names), "");
   }
 
   /// Whether it has this service. An empty name means the default service.
   public boolean has(String name) {
-    return answers(name) && !(name.isEmpty() && fallsBackOnName());
-  }
-
-  /// Whether the bridge serves an OPEN with this name. For the invited brokers of 0.7.0, an empty
-  /// name can also get a single service that has a name.
-  public boolean answers(String name) {
-    return names.contains(name)
-        || (name.isEmpty() && (!defaultName.isEmpty() || (names.size() == 1 && !needsName)));
+    return names.contains(resolve(name));
   }
 
   /// The request that a broker sends to this bridge for a caller.
+  ///
+  /// A bridge of 0.8.0 can answer an empty name with its only service, even if that has a name. It
+  /// never does so if it offers a service that is called [#NO_DEFAULT].
   public OpenRequest requestFor(OpenRequest wanted) {
-    return wanted.service().isEmpty() && fallsBackOnName()
+    return wanted.service().isEmpty() && !has("") && !has(NO_DEFAULT)
         ? new OpenRequest(NO_DEFAULT, wanted.caller())
         : wanted;
   }
@@ -94,12 +85,9 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
     return NO_DEFAULT_PROBLEM + ". " + adviceWithoutDefault();
   }
 
-  /// The service that a broker gets if it asks for `name`, which the bridge [#answers].
+  /// The name of the service that a broker means by `name`.
   public String resolve(String name) {
-    if (!name.isEmpty()) {
-      return name;
-    }
-    return defaultName.isEmpty() ? names.first() : defaultName;
+    return name.isEmpty() ? defaultName : name;
   }
 
   /// Whether a bridge could have given this name to a service without one.
@@ -132,25 +120,12 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
   ///
   /// @param allowed names, or a [#listedDefault]; empty for all
   public ServiceOffer limitedTo(Set<String> allowed) {
-    ServiceOffer limited =
-        allowed.isEmpty()
-            ? this
-            : only(
-                names.stream()
-                    .filter(name -> allowed.contains(name) || allowed.contains(listed(name)))
-                    .collect(Collectors.toSet()));
-    // A single service needs no mark.
-    return limited.names.size() == 1 ? new ServiceOffer(limited.names) : limited;
-  }
-
-  /// This offer, in which an empty name does not mean a single service.
-  public ServiceOffer byNameOnly() {
-    return new ServiceOffer(names, defaultName, defaultName.isEmpty() && names.size() == 1);
-  }
-
-  /// Whether the bridge answers an empty name with a single service that has a name of its own.
-  private boolean fallsBackOnName() {
-    return defaultName.isEmpty() && answers("") && !resolve("").isEmpty() && !isPort(resolve(""));
+    return allowed.isEmpty()
+        ? this
+        : only(
+            names.stream()
+                .filter(name -> allowed.contains(name) || allowed.contains(listed(name)))
+                .collect(Collectors.toSet()));
   }
 
   /// The services of this offer that are among `kept`.
@@ -160,9 +135,9 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
     return new ServiceOffer(left, left.contains(defaultName) ? defaultName : "");
   }
 
-  /// Whether both offers have a service for a broker that names none, and call it the same.
+  /// Whether both offers have a default service, and call it the same.
   public boolean hasSameDefault(ServiceOffer other) {
-    return has("") && other.has("") && resolve("").equals(other.resolve(""));
+    return has("") && other.has("") && defaultName.equals(other.defaultName);
   }
 
   public byte[] toBytes() {
@@ -173,7 +148,7 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
         out.writeByte(0);
       }
     }
-    if (needsName) {
+    if (defaultName.isEmpty() && isOnlyAPort(names)) {
       out.writeBytes(ByteBufUtil.getBytes(out));
     }
     return ByteBufUtil.getBytes(out);
@@ -201,16 +176,18 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
       }
       previous = name;
     }
-    ServiceOffer offer = new ServiceOffer(names, defaultName);
-    return isRepeated ? offer.byNameOnly() : offer;
+    return new ServiceOffer(names, isOnlyAPort(names) && !isRepeated ? names.first() : defaultName);
+  }
+
+  private static boolean isOnlyAPort(SortedSet<String> names) {
+    return names.size() == 1 && isPort(names.first());
   }
 
   /// The names for a message, such as `8200 (default), db`.
   @Override
   public String toString() {
     return names.stream()
-        .map(name -> name.isEmpty() ? "one without a name" : name)
-        .map(name -> name.equals(defaultName) ? name + " (default)" : name)
+        .map(name -> name.equals(defaultName) && names.size() > 1 ? name + " (default)" : name)
         .collect(Collectors.joining(", "));
   }
 }

@@ -1,5 +1,6 @@
 package org.beaconrelay.machines.tunnel;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
@@ -8,6 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.beaconrelay.machines.session.ProtocolException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The default service on the wire.
 final class ServiceOfferTest {
@@ -26,8 +29,11 @@ final class ServiceOfferTest {
   }
 
   @Test
-  void anOnlyServiceHasNoMark() {
-    assertThat(OFFER.limitedTo(Set.of("8")).toBytes()).containsExactly(1, '8');
+  void anOnlyServiceHasItsMarkOnTheWireButNotInMessages() throws ProtocolException {
+    ServiceOffer only = OFFER.limitedTo(Set.of("8"));
+
+    assertThat(only.toBytes()).containsExactly(1, '8', 0);
+    assertThat(read(only.toBytes())).isEqualTo(only).hasToString("8");
   }
 
   @Test
@@ -47,27 +53,36 @@ final class ServiceOfferTest {
   }
 
   @Test
-  void anOnlyServiceThatNeedsItsNameComesTwice() throws ProtocolException {
-    ServiceOffer offer = new ServiceOffer(List.of("d")).byNameOnly();
+  void anOnlyServiceThatIsNamedLikeAPortComesTwice() throws ProtocolException {
+    ServiceOffer offer = OFFER.limitedTo(Set.of("1"));
 
-    assertThat(offer.toBytes()).containsExactly(1, 'd', 1, 'd');
-    assertThat(read(offer.toBytes())).isEqualTo(offer).hasToString("d");
+    assertThat(offer.toBytes()).containsExactly(1, '1', 1, '1');
+    assertThat(read(offer.toBytes())).isEqualTo(offer).hasToString("1");
     assertThat(offer.has("")).isFalse();
-    assertThat(offer.has("d")).isTrue();
-    assertThat(OFFER.byNameOnly()).isEqualTo(OFFER);
+    assertThat(offer.has("1")).isTrue();
   }
 
-  @Test
-  void anOnlyServiceIsTheDefaultOnlyIfItHasThePortAsItsName() throws ProtocolException {
-    OpenRequest unnamed = new OpenRequest("", null);
-    ServiceOffer byPort = read(new byte[] {1, '8'});
-    ServiceOffer named = read(new byte[] {1, 'd'});
+  /// Bridges of 0.8.0 send each of these offers. They answer an empty name with an only service
+  /// that comes once, and `0` with a service of that name.
+  @ParameterizedTest
+  @CsvSource({
+    "8, true, ''",
+    "0, true, ''",
+    "d, false, 0",
+    "dd, false, 0",
+    "88, false, 0",
+    "8d, false, 0",
+    "00, false, ''",
+    "0d, false, ''"
+  })
+  void aCallerWithoutANameAsksForNoNamedService(String names, boolean hasDefault, String sent)
+      throws ProtocolException {
+    ServiceOffer offer = read(names.replaceAll(".", "\1$0").getBytes(US_ASCII));
+    OpenRequest named = new OpenRequest("d", null);
 
-    assertThat(byPort.has("")).isTrue();
-    assertThat(byPort.requestFor(unnamed)).isEqualTo(unnamed);
-    assertThat(named.has("")).isFalse();
-    assertThat(named.answers("")).isTrue();
-    assertThat(named.answers(named.requestFor(unnamed).service())).isFalse();
+    assertThat(offer.has("")).isEqualTo(hasDefault);
+    assertThat(offer.requestFor(new OpenRequest("", null)).service()).isEqualTo(sent);
+    assertThat(offer.requestFor(named)).isEqualTo(named);
   }
 
   @Test
