@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeSet;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.Invitation;
@@ -110,8 +109,7 @@ final class OptionsReportTest {
     }
 
     byte[] certify(EndpointIdentity shown, Broker.Request request) throws IOException {
-      byte[] payload = ((Enroller.ReportingRequest) request).createWithReport();
-      return bridge.certify(shown.chain().getFirst(), payload).answer();
+      return bridge.certify(shown.chain().getFirst(), request.create()).answer();
     }
 
     void renew() throws IOException {
@@ -198,7 +196,7 @@ final class OptionsReportTest {
 
     @Test
     void aRequestWithoutAReportEndsTheEarlierOne() throws Exception {
-      site.renew(broker);
+      site.renew(BrokerMembership.open(directory, null, site.now)); // no options are in effect
       assertThat(state()).isEqualTo("unknown");
       assertThat(start(NEXT).isReportWrong()).as("that bridge may have written nothing").isTrue();
     }

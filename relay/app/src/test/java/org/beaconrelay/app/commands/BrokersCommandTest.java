@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.beaconrelay.app.fixtures.Outcome;
-import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.Logins;
 import org.beaconrelay.identity.directory.BridgeFolder;
@@ -48,12 +47,7 @@ final class BrokersCommandTest {
     InvitedBrokers bridge =
         new InvitedBrokers(identity, Logins.NONE, Duration.ofDays(1), CLOCK, _ -> {});
     broker.renew(
-        (shown, request) ->
-            bridge
-                .certify(
-                    shown.chain().getFirst(),
-                    ((Enroller.ReportingRequest) request).createWithReport())
-                .answer(),
+        (shown, request) -> bridge.certify(shown.chain().getFirst(), request.create()).answer(),
         CLOCK);
   }
 

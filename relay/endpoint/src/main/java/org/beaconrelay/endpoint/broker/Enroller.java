@@ -32,12 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 public final class Enroller {
-  /// A request that can also say which relay options the broker uses.
-  public interface ReportingRequest extends Broker.Request {
-    /// In place of [#create], for a bridge that accepts that.
-    byte[] createWithReport() throws IOException;
-  }
-
   private record Probed(RelayTrust trust, Access access) {}
 
   private final Broker.Settings settings;
@@ -145,11 +139,7 @@ public final class Enroller {
 
   private byte[] ask(BrokerEnrolment enrolment, Broker.Request request) throws IOException {
     try (enrolment) {
-      byte[] answer =
-          enrolment.certify(
-              enrolment.takesReport() && request instanceof ReportingRequest reporting
-                  ? reporting.createWithReport()
-                  : request.create());
+      byte[] answer = enrolment.certify(request.create());
       planLoop.execute(tried::onSuccess);
       return answer;
     }

@@ -28,7 +28,6 @@ import org.beaconrelay.machines.tunnel.ServiceOffer;
 public final class BrokerEnrolment extends EnrolmentEnd implements AutoCloseable {
   private final CompletableFuture<Void> accepted = new CompletableFuture<>();
   private final CompletableFuture<byte[]> certificates = new CompletableFuture<>();
-  private volatile boolean takesReport;
 
   public BrokerEnrolment(Socket socket) {
     super(socket, Set.of(SERVICES, CERTIFICATES, DENIED, CLOSE));
@@ -40,11 +39,6 @@ public final class BrokerEnrolment extends EnrolmentEnd implements AutoCloseable
   /// @throws DeniedException if the bridge refuses
   public void awaitAccepted(Duration atMost) throws IOException {
     Waits.await(accepted, atMost);
-  }
-
-  /// See [ServiceOffer#REPORT]. Call it after [#awaitAccepted].
-  public boolean takesReport() {
-    return takesReport;
   }
 
   /// @param request see [EnrolmentFrame#CERTIFY]
@@ -80,10 +74,9 @@ public final class BrokerEnrolment extends EnrolmentEnd implements AutoCloseable
 
   /// A bridge without these names would lock this broker out when it asks with a new key.
   private void onServices(ServiceOffer offer) throws ProtocolException {
-    if (!offer.names().containsAll(ServiceOffer.NEEDED_TO_ENROL)) {
+    if (!offer.names().containsAll(ServiceOffer.ENROLMENT.names())) {
       throw ProtocolException.unknown("the bridge");
     }
-    takesReport = offer.names().contains(ServiceOffer.REPORT);
     accepted.complete(null);
   }
 

@@ -134,10 +134,10 @@ final class EnrolmentEndsTest {
 
   /// It could take the new key of a renewal for a copy of the broker, and lock the broker out.
   @ParameterizedTest
-  @ValueSource(strings = {"new-key", "token"})
-  void aBrokerRefusesABridgeThatLacksAName(String only) {
+  @ValueSource(strings = {"new-key report", "new-key token", "report token"})
+  void aBrokerRefusesABridgeThatLacksAName(String names) {
     BrokerEnrolment broker = broker();
-    receive(frame(EnrolmentFrame.SERVICES, new ServiceOffer(List.of(only)).toBytes()));
+    receive(frame(EnrolmentFrame.SERVICES, new ServiceOffer(List.of(names.split(" "))).toBytes()));
     assertThat(link.isOpen()).isFalse();
     assertThatThrownBy(() -> broker.awaitAccepted(Duration.ZERO))
         .hasMessage("the bridge speaks an unknown protocol: check its version");

@@ -17,7 +17,6 @@ import org.beaconrelay.base.pki.Sha256;
 import org.beaconrelay.base.pki.Validity;
 import org.beaconrelay.base.threads.Spans;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
@@ -418,7 +417,7 @@ public final class BrokerMembership {
     }
   }
 
-  private final class Request implements Enroller.ReportingRequest {
+  private final class Request implements Broker.Request {
     private final boolean keepsKey;
     private String report = OptionsReport.NONE;
 
@@ -429,21 +428,18 @@ public final class BrokerMembership {
     /// Saves a new key before its first use, so that a broker that crashes can ask for it again.
     @Override
     public byte[] create() throws IOException {
-      if (!keepsKey && state.nextKeys() == null && state.certificate() != null) {
-        save(state.withNextKeys(CertificateAuthority.newKeys()));
-      }
-      return CertificateRequest.make(state.requestedKeys(), needsToken() ? token.read() : "");
-    }
-
-    @Override
-    public byte[] createWithReport() throws IOException {
       report = optionsReport();
       if (report.equals(OptionsReport.of(relay())) && !state.isReported()) {
         save(state.asReported()); // first, because the answer can get lost
       }
+      if (!keepsKey && state.nextKeys() == null && state.certificate() != null) {
+        save(state.withNextKeys(CertificateAuthority.newKeys()));
+      }
+      byte[] request =
+          CertificateRequest.make(state.requestedKeys(), needsToken() ? token.read() : "");
       return report.equals(OptionsReport.NONE)
-          ? create()
-          : CertificateRequest.withReport(create(), report);
+          ? request
+          : CertificateRequest.withReport(request, report);
     }
   }
 
@@ -493,7 +489,7 @@ public final class BrokerMembership {
                 old.relay(), old.bridgeCa(), next, keys.getPrivate(), Invitation.Kind.ONE_TIME);
     Instant keyTime =
         state.nextKeys() != null || state.certificate() == null ? now : state.keyTime();
-    // A bridge that takes no report can leave the earlier one in its record.
+    // After a request without a report, the bridge's record can still have the earlier one.
     boolean isReported =
         report.equals(OptionsReport.NONE)
             ? state.isReported()

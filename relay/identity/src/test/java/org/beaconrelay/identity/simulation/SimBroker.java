@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.base.pki.CertificateAuthority;
 import org.beaconrelay.base.pki.PkiException;
-import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.CertificateRequest;
@@ -109,11 +108,7 @@ final class SimBroker {
   void renew(SimBridge bridge, boolean isEarly, boolean losesAnswer) throws IOException {
     BrokerMembership.Bridge asked =
         (shown, request) -> {
-          byte[] payload =
-              isEarly && request instanceof Enroller.ReportingRequest reporting
-                  ? reporting.createWithReport()
-                  : request.create();
-          byte[] answer = ask(bridge, shown.certificate(), payload);
+          byte[] answer = ask(bridge, shown.certificate(), request.create());
           if (losesAnswer) {
             throw new IOException("the answer is lost");
           }

@@ -11,7 +11,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.beaconrelay.machines.session.ProtocolException;
 
 /// The list of services that a bridge offers a broker, and the payload of the SERVICES frame. It
@@ -38,16 +37,10 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
   private static final String DEFAULT = "default:";
 
-  /// In an enrolment: the bridge accepts a new key at each renewal, and a token. A broker asks for
-  /// no certificate without these names.
-  public static final List<String> NEEDED_TO_ENROL = List.of("new-key", "token");
-
-  /// In an enrolment: the bridge accepts a request that ends with the broker's options report.
-  public static final String REPORT = "report";
-
-  /// What a bridge sends in an enrolment. These are no services.
+  /// The offer in an enrolment. Its names are no services: they say that the bridge accepts a new
+  /// key at each renewal, the broker's options report, and a token. A broker needs all three.
   public static final ServiceOffer ENROLMENT =
-      new ServiceOffer(Stream.concat(NEEDED_TO_ENROL.stream(), Stream.of(REPORT)).toList());
+      new ServiceOffer(List.of("new-key", "report", "token"));
 
   public ServiceOffer(Collection<String> names) {
     this(new TreeSet<>(names), "");
