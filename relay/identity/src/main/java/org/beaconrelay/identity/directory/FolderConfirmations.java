@@ -18,8 +18,7 @@ import org.beaconrelay.identity.Timing;
 /// **Thread:** confined to one; blocks.
 final class FolderConfirmations implements ConfirmationWait.Register {
   /// The time in which a bridge notices a changed record by itself. The command waits this long for
-  /// bridges that show no lock: those of 0.7.0, and those whose mount or sandbox does not share
-  /// locks.
+  /// bridges that show no lock, because their mount or sandbox does not share locks.
   private static final Duration APPLY_TIME = Duration.ofSeconds(2);
 
   /// @param unseen the bridges of other hosts whose file has no lock
@@ -34,8 +33,8 @@ final class FolderConfirmations implements ConfirmationWait.Register {
       }
       if (!hasRegister) {
         messages.warn(
-            "no bridge has registered in this directory, so none can confirm it. If one runs, such"
-                + " as one of version 0.7.0, it has applied it by now, unless it is paused");
+            "no bridge has registered in this directory, so none can confirm it. If one runs, it"
+                + " has applied it by now, unless it is paused");
       }
       if (!unseen.isEmpty()) {
         messages.warn(
