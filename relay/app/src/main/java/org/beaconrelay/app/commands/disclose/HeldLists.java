@@ -19,18 +19,11 @@ final class HeldLists {
 
   /// Reads to the end of the response.
   static void print(JsonParser json, Consumer<String> out) throws IOException {
-    boolean isComplete = false;
     for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
       out.accept("");
       printList(key, json, out);
-      isComplete |= key.equals(NOT_PRINTED);
     }
     Disclosure.require(json.currentToken(), JsonToken.END_OBJECT);
-    if (!isComplete) {
-      out.accept("");
-      out.accept("This relay discloses only its links. It also holds its options, the list of");
-      out.accept("--allow-hash-file, and the totals of teams. Upgrade it to print them.");
-    }
   }
 
   private static void printList(String key, JsonParser json, Consumer<String> out)

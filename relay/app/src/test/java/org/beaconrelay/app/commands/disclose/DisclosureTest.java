@@ -191,9 +191,11 @@ final class DisclosureTest {
   }
 
   @Test
-  void saysWhatAnEarlierRelayLeavesOut() throws IOException {
+  void claimsNothingAboutListsThatTheRelayHasNotSent() throws IOException {
     assertThat(print(NO_LINKS + "}"))
-        .anyMatch(line -> line.startsWith("This relay discloses only"));
+        .endsWith(
+            "This is everything that the relay knows about open links.",
+            "Closed ones stay for 5 s in the byte rates of their bridge CA.");
   }
 
   @Test
