@@ -30,7 +30,7 @@ import org.beaconrelay.server.link.LinkRecord;
 /// JSON with one link per line, and the number of connection log records that are not written yet.
 ///
 /// `/disclose?all`: the same, and behind it a list for each kind of [HeldData]. It is a request of
-/// its own, because the status page asks for the links often, and 0.8.0 refuses further fields.
+/// its own, because the status page asks for the links often.
 ///
 /// `/pseudonyms`: a line with pseudonym and info_hash for each bridge CA of these links.
 ///
