@@ -46,7 +46,7 @@ public interface Endpoint extends AutoCloseable {
     return status();
   }
 
-  /// What it has carried, with each connected broker by name. A broker that has left can be
+  /// The traffic since the start, with each connected broker by name. A broker that has left can be
   /// forgotten: its counts then move to [Traffic#OTHER].
   Traffic traffic();
 

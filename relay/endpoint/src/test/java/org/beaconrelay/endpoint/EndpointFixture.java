@@ -149,7 +149,7 @@ public final class EndpointFixture implements AutoCloseable {
   /// On a busy host, a short wait timeout can expire before the first dial has ended. The broker
   /// knows no reason then, so the line is that of the next caller.
   ///
-  /// @param sent what each caller sends
+  /// @param sent the bytes that each caller sends
   String refusalAfterADial(byte... sent) {
     for (int callers = 1; callers <= MAX_EARLY_CALLERS; callers++) {
       assertThatThrownBy(

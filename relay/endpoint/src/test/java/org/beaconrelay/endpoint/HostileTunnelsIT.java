@@ -59,7 +59,7 @@ final class HostileTunnelsIT {
     return join(Collections.nCopies(times, frame).toArray(byte[][]::new));
   }
 
-  /// What a peer of either role sends while connection 1 is open.
+  /// The frames that a peer of either role sends while connection 1 is open.
   private static Stream<Arguments> toBoth() {
     return Stream.of(
         wrong("bytes that are no frame", new byte[8]),
@@ -103,7 +103,7 @@ final class HostileTunnelsIT {
 
   /// Starts the endpoint of the other role, and opens connection 1.
   ///
-  /// @param application what the service or the caller does
+  /// @param application the behaviour of the service or the caller
   private static RawPeer connected(RawRig rig, Role role, Consumer<Socket> application)
       throws Exception {
     if (role == Role.BROKER) {

@@ -21,7 +21,7 @@ import org.beaconrelay.testing.TestCertificates.Issued;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What a relay that demands a proof learns about an endpoint whose certificate has names.
+/// The names in an endpoint's certificate that a relay learns if it demands a proof.
 @ExtendWith(LeakCheck.class)
 final class ShownNamesIT {
   private static final String NAME = "store.prod.svc";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What operators learn when a relay or a service is lost and comes back.
+/// The status and messages when a relay or a service is lost and comes back.
 @ExtendWith(LeakCheck.class)
 final class StatusIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -37,7 +37,7 @@ public final class TestDialler {
         .dial(new Replica(new HostPort(host, address.getPort()), address, null));
   }
 
-  /// What a link does from its announce on.
+  /// The steps of a link from its announce on.
   interface Announcing<T> {
     T run(Runnable onWaiting) throws Exception;
   }

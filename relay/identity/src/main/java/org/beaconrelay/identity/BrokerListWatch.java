@@ -66,7 +66,7 @@ public final class BrokerListWatch {
 
   private Instant firstEnd = Instant.MAX;
 
-  /// @param place what messages call the identity
+  /// @param place the name of the identity in messages
   public BrokerListWatch(BridgeIdentity identity, Object place, Messages messages) {
     this.identity = identity;
     this.place = place;
@@ -253,7 +253,7 @@ public final class BrokerListWatch {
     }
   }
 
-  /// What an unreadable store means for the brokers.
+  /// The effect of an unreadable store on the brokers.
   private String effect() {
     if (identity.isOverMaxAge()) {
       return "Its list is older than --store-max-age, so it serves no broker";

@@ -10,7 +10,7 @@ import org.beaconrelay.base.text.Messages;
 /// The last step of `beacon revoke` and `beacon change`: it waits until the bridges confirm, and
 /// prints their names.
 public record ConfirmationWait(Timing clock, Subject subject, Messages messages) {
-  /// What bridges have to confirm.
+  /// The kind of change that bridges have to confirm.
   public enum Subject {
     REVOCATION(", and have ended its connections", "serve the broker"),
     CHANGE("", "allow the earlier services");
@@ -24,12 +24,12 @@ public record ConfirmationWait(Timing clock, Subject subject, Messages messages)
     }
   }
 
-  /// What the bridges have answered so far.
+  /// The answers of the bridges so far.
   public interface Answers {
-    /// The names of those that have confirmed.
+    /// The names of the bridges that have confirmed.
     List<String> confirmed();
 
-    /// The names of those that have not, and may still serve.
+    /// The names of the bridges that have not, and may still serve.
     List<String> awaited();
 
     /// Whether all bridges have confirmed, including those that [#awaited] cannot name.

@@ -52,7 +52,7 @@ public record IdentityStatus(
       return end.minus(Collections.min(List.of(NOTICE, Spans.dividedBy(lifetime, SHARE))));
     }
 
-    /// What happens, and what to do.
+    /// The consequence, and the remedy.
     public String warning() {
       return broker.isEmpty()
           ? "the invitation of this broker ends at %s, and its access too. At the bridge, run `beacon invite NAME --again --valid 365d`, and put the output into the file of --invite"

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A bridge's record of a broker that it has invited.
 ///
 /// @param id the common name in its certificates: random hexadecimal digits
-/// @param name what the operator calls it
+/// @param name as the operator has chosen it
 /// @param services the words of its [ServiceList]
 /// @param reusable whether several brokers can use the invitation
 /// @param invited when it was invited; null if its record does not say

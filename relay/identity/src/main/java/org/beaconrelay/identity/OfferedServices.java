@@ -41,7 +41,7 @@ public final class OfferedServices {
   /// The last list in which no broker waited for its services.
   private List<InvitedBroker> allServed = List.of();
 
-  /// @param services those of this bridge
+  /// @param services the services of this bridge
   public OfferedServices(BridgeIdentity identity, Collection<NamedService> services) {
     this.identity = identity;
     this.own =
@@ -70,7 +70,7 @@ public final class OfferedServices {
 
   /// Call it after each [BridgeIdentity#refresh] while this bridge takes callers.
   ///
-  /// @param brokers what that has returned
+  /// @param brokers the result of that refresh
   public void keepUp(Collection<InvitedBroker> brokers) throws IOException {
     if (round == askRound) {
       edit(

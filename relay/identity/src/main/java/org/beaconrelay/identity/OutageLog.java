@@ -15,7 +15,7 @@ public final class OutageLog {
   private final Messages messages;
   private final Set<String> told = new HashSet<>();
 
-  /// @param place what messages call the thing that fails
+  /// @param place the name that messages give to the thing that fails
   public OutageLog(Object place, Messages messages) {
     this.place = place;
     this.messages = messages;

@@ -71,7 +71,8 @@ public final class Revocations {
     return latest != null && (broker.invited() == null || latest.isAfter(broker.invited()));
   }
 
-  /// What [#applyTo] has had to restore since the last call, in words for a message.
+  /// The revocations and changes that [#applyTo] has had to restore since the last call, in words
+  /// for a message.
   synchronized List<String> takeUndone() {
     List<String> losses = List.copyOf(undone);
     undone.clear();

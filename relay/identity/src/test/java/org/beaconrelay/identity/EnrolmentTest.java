@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What an invitation allows, to which broker, and for how long.
+/// The access that an invitation gives: to which broker, and for how long.
 @ParameterizedClass
 @EnumSource(Enrolments.Form.class)
 final class EnrolmentTest {

@@ -50,7 +50,7 @@ final class KeyChangeTest {
     site = new Enrolments(form);
   }
 
-  /// What happens to a request and its answer.
+  /// The fate of a request and its answer.
   private enum Fate {
     ARRIVE,
     LOSE_REQUEST,

@@ -89,7 +89,7 @@ final class TokenChecksTest {
 
   /// Lets time pass, in which each pod asks every 10 s.
   ///
-  /// @return what they have heard
+  /// @return the answers that the pods have got
   private List<String> run(int seconds, int pods, IntFunction<String> tokenOfPod) {
     List<String> answers = new ArrayList<>();
     for (int end = second + seconds; second < end; second++) {

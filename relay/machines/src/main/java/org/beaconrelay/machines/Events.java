@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 ///
 /// **Thread:** any.
 public interface Events {
-  /// @param problem what failed and why, in one line
+  /// @param problem the failure and its cause, in one line
   void onProblem(String problem);
 
   /// A state machine has made a decision, or has learnt a fact that its decisions depend on. Not

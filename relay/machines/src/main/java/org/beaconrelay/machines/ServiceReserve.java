@@ -20,8 +20,9 @@ public final class ServiceReserve {
   /// Whether a service may have one more connection.
   ///
   /// @param open the connections to all services
-  /// @param own those to this service
-  /// @param ofEach those to each service that callers can ask for; read only near the limit
+  /// @param own the connections to this service
+  /// @param ofEach the connections to each service that callers can ask for; read only near the
+  ///   limit
   public static boolean hasRoom(int limit, int open, int own, IntStream ofEach) {
     int free = limit - open;
     if (free > of(limit) || free <= 0) {

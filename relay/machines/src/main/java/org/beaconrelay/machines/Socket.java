@@ -35,7 +35,7 @@ public interface Socket {
 
   /// Queues data, until the next [#flush] at the latest.
   ///
-  /// @param data released by this method. What the flush leaves of a slice is copied.
+  /// @param data released by this method. The part of a slice that the flush leaves is copied.
   void write(ByteBuf data);
 
   void flush();

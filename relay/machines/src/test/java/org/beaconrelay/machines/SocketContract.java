@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a [LocalSocket] and its peer can expect of every [Socket].
+/// The behaviour that a [LocalSocket] and its peer can expect of every [Socket].
 ///
 /// An implementation may send before a flush, run callbacks inside a command or later, and count
 /// some overhead as pending bytes. Each test begins with an attached socket that has no credit.

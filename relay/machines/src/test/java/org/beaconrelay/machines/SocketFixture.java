@@ -5,7 +5,7 @@ import org.beaconrelay.machines.session.LocalSocket;
 
 /// One connection for [SocketContract]: the socket under test, and the application at its far end.
 public interface SocketFixture {
-  /// What the application has found behind the data.
+  /// The ending that the application has found behind the data.
   enum End {
     NONE,
     FIN,

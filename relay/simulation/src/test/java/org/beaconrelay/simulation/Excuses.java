@@ -19,7 +19,7 @@ final class Excuses {
   /// The end of a cause that still lasts.
   static final long LASTS = 1L << 60;
 
-  /// What some processes may do because of one cause.
+  /// The failures that some processes may show because of one cause.
   static final class Excuse {
     private final Predicate<SimProcess> concerns;
     private final LongSupplier causeEndMs;

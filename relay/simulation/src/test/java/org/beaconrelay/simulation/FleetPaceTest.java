@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class FleetPaceTest {
   private static final int BROKERS = 128;
 
-  /// What a bridge asks of that many.
+  /// The time over which a bridge lets that many brokers spread their dials.
   private static final long SPREAD_MS = 4_096;
 
   private final World world = new World(1);

@@ -100,7 +100,7 @@ final class FlowControlTest {
     assertThat(awaitMs(transfer(broker, isUpload, 2 * MIB))).isLessThan(2 * 40 + 168 + 10);
   }
 
-  /// What 500 other connections do.
+  /// The behaviour of 500 other connections.
   enum Crowd {
     TRICKLES,
     QUEUES

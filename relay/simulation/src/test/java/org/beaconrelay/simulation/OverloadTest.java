@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Brokers of a fleet at three relays and bridges that are slow. They must not make them slower.
 final class OverloadTest {
-  /// What a bridge asks of 1,000 brokers.
+  /// The time over which a bridge lets 1,000 brokers spread their dials.
   private static final long SPREAD_MS = 32_768;
 
   private final World world = new World(1);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A few brokers of a large fleet, whose callers and connections cannot wait for a jitter.
 final class PacedBrokerTest {
-  /// What a bridge asks of 2,000 brokers.
+  /// The time over which a bridge lets 2,000 brokers spread their dials.
   private static final long SPREAD_MS = 65_536;
 
   private final World world = new World(1);

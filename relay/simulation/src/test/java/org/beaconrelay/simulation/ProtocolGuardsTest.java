@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What an endpoint does with frames that no honest peer sends, or only in a race.
+/// An endpoint's reaction to frames that no honest peer sends, or only in a race.
 final class ProtocolGuardsTest {
   /// How far a broker may send before the first OPENED.
   private static final int FIRST_WINDOW_BYTES = 1 << 18;
@@ -62,7 +62,7 @@ final class ProtocolGuardsTest {
     return Arguments.argumentSet(message, message, join(frames));
   }
 
-  /// What a peer of either role sends while connection 1 is open.
+  /// The frames that a peer of either role sends while connection 1 is open.
   private static Stream<Arguments> toBoth() {
     return Stream.of(
         wrong("bytes that are no frame", new byte[8]),

@@ -96,7 +96,7 @@ final class RandomReloads {
     }
   }
 
-  /// What a caller asks for.
+  /// The name that a caller asks for.
   String pickService() {
     return time.pick(List.of(DEFAULT, DEFAULT, DB, DB, WEB)).wanted();
   }
@@ -290,7 +290,7 @@ final class RandomReloads {
     time.require(other.isWhole(), other, "is kept out by a leak to", '"' + leaky + '"');
   }
 
-  /// What callers can ask for and get, because a bridge has it.
+  /// The names that callers can ask for and get, because a bridge has it.
   List<String> offered() {
     return SERVICES.stream()
         .filter(

@@ -292,7 +292,7 @@ final class RandomWorld implements RandomReloads.Host {
         .allow(CallerRefusal.NO_BRIDGE);
   }
 
-  /// What the limits of this world can do to a connection while it lasts.
+  /// Excuses the failures that the limits of this world can cause for a connection while it lasts.
   private void excuseLimits(Exchange exchange) {
     SimBroker broker = exchange.broker;
     boolean waitsAtBroker = broker.plan.waitingCallers() > 0;

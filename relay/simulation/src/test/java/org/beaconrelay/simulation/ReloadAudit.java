@@ -122,7 +122,7 @@ final class ReloadAudit {
     this.time = process.time;
   }
 
-  /// @param access what it needs to go on: its listener, or the target of its service
+  /// @param access the access that it needs to go on: its listener, or the target of its service
   Connection add(Object access, Exchange exchange) {
     connections.add(new Connection(access, exchange));
     return connections.getLast();

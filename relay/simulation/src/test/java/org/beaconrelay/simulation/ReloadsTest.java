@@ -26,7 +26,7 @@ final class ReloadsTest {
   /// Enough for a few round trips, and for a new tunnel.
   private static final long SOON_MS = 1_000;
 
-  /// What a broker may have beyond `--max-connections`.
+  /// The connections that a broker may have beyond `--max-connections`.
   private static final int MAX_UNFINISHED = 4_096;
 
   private final World world = new World(1);
@@ -269,7 +269,7 @@ final class ReloadsTest {
     second.useServices(List.of(new SimService(second, DEFAULT, 0)));
     world.settings.waitTimeoutMs = 5 * SOON_MS;
     List<SimBroker> fleet = addFleet();
-    assertEachReaches(fleet, "db"); // those that began at the second bridge now have both
+    assertEachReaches(fleet, "db"); // brokers that began at the second bridge now have both
 
     if (!isAddedFirst) {
       bridge.stop(DRAIN_MS);

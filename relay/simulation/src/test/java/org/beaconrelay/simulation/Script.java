@@ -1,6 +1,6 @@
 package org.beaconrelay.simulation;
 
-/// What a caller or service does with its connection.
+/// The steps of a caller or service on its connection.
 final class Script {
   enum Ending {
     /// It sends a FIN after its data, and reads to the end.

@@ -68,7 +68,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   private final TrafficAudit traffic;
   private ServiceLimits limits;
 
-  /// What the rules allow each broker; empty for all.
+  /// The services that the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
 
   /// Whether it can issue certificates.

@@ -2,7 +2,7 @@ package org.beaconrelay.simulation;
 
 import org.beaconrelay.machines.bridge.Credentials;
 
-/// What a simulated endpoint shows in a handshake.
+/// The certificate that a simulated endpoint shows in a handshake.
 ///
 /// @param expiresMs in the time of the world
 record SimCertificate(String subject, boolean enrols, long expiresMs, Object key)

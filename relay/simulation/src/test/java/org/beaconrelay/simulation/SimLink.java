@@ -45,7 +45,7 @@ abstract class SimLink {
   /// How long the link waits for a counterpart; 0 for no limit.
   abstract long waitMs();
 
-  /// What the link announces.
+  /// The tag that the link announces.
   BridgeTag tag() {
     return BridgeTag.NONE;
   }

@@ -17,11 +17,11 @@ import org.beaconrelay.machines.ResetReason;
 import org.beaconrelay.machines.Route;
 import org.beaconrelay.machines.session.MemoryBudget;
 
-/// What a simulated bridge and broker have in common: loops, sockets, memory, and what they report.
+/// The common parts of a simulated bridge and broker: loops, sockets, memory and reports.
 abstract class SimProcess implements Events {
   private static final long WALL_START_MS = 1_800_000_000_000L;
 
-  /// What a socket can hold beyond the budget: its first window in both directions, and one read.
+  /// The bytes that a socket can hold beyond the budget: its first window each way, and one read.
   private static final long SLACK_BYTES_PER_SOCKET = 48 << 10;
 
   /// Allows for frames that have just been read.
@@ -52,7 +52,7 @@ abstract class SimProcess implements Events {
 
   final Line down;
 
-  /// What the way to a bridge takes longer than to others, in each direction.
+  /// The extra delay of the path to this bridge, in each direction.
   long detourUs;
 
   /// The monotonic clock can start at any value.
@@ -250,7 +250,7 @@ abstract class SimProcess implements Events {
     unlisted = others;
     onRelays();
     retireUnlisted();
-    time.afterMs(LOOKUP_MS, this::retireUnlisted); // those that were still being opened
+    time.afterMs(LOOKUP_MS, this::retireUnlisted); // tunnels that were still being opened
   }
 
   /// Tells the plan, if it has one.

@@ -54,14 +54,14 @@ final class SimRelay implements Route {
 
   final SimProcessor processor;
 
-  /// The lines up and down of new pairs; if empty, those of their broker.
+  /// The lines up and down of new pairs; if empty, they use the lines of their broker.
   List<Line> ownLines = List.of();
 
   State state = State.UP;
   int announces;
   long stalledUntilMs;
 
-  /// What the way through it takes longer than others, in each direction.
+  /// The extra delay of the path through this relay, in each direction.
   long detourUs;
 
   /// If not null, the relay rejects each broker with this.

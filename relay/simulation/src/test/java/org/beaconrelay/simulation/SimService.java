@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One row in the table of a [SimBridge].
 final class SimService implements Service {
-  /// What a row gives access to. A service that moves gets another address.
+  /// The target to which a row gives access. A service that moves gets another address.
   record Target(String name, boolean isDefault, int address) {
     /// A service that is called by a port is the default one.
     static Target of(String name) {
@@ -22,7 +22,7 @@ final class SimService implements Service {
       return new Target(name, isDefault, other);
     }
 
-    /// What its callers ask for.
+    /// The name that its callers ask for.
     String wanted() {
       return isDefault ? "" : name;
     }

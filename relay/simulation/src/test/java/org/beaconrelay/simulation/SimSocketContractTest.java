@@ -83,7 +83,7 @@ final class SimSocketContractTest extends SocketContract {
     }
   }
 
-  /// As on loopback, what it sends has arrived when the call returns.
+  /// As on loopback, sent data has arrived when the call returns.
   private static final class SimRemote implements SocketFixture.Remote {
     private final Timeline time;
     private final TcpEnd tcp;

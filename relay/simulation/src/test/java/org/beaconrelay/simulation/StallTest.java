@@ -6,7 +6,8 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the kernel's buffers could hold resets nobody. No world here excuses a reset.
+/// A stall resets no connection whose data would fit the kernel's buffers. No world here excuses a
+/// reset.
 final class StallTest {
   enum Stalled {
     RELAY,

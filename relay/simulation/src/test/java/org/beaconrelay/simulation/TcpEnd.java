@@ -14,7 +14,7 @@ final class TcpEnd {
   private final int bufferBytes;
   private TcpEnd peer = this;
 
-  /// What each segment takes longer than its line needs.
+  /// The delay of each segment beyond the time that its line needs.
   long detourUs;
 
   /// How much may wait to be read. Unlike Linux, it never drops what a larger size has allowed.

@@ -130,7 +130,7 @@ final class World {
   }
 
   /// Revokes a broker, and checks invariant 5: soon after, the services get nothing more from this
-  /// broker. What a bridge has received completely is still delivered.
+  /// broker. Data that a bridge has received completely is still delivered.
   void revoke(String subject) {
     log(subject, "is revoked");
     revokedMs.putIfAbsent(subject, time.nowMs());

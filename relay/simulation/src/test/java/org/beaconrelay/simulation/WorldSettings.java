@@ -11,10 +11,10 @@ final class WorldSettings {
   long memoryBytes = 128 << 20;
   CounterRanges counters = CounterRanges.PROTOCOL;
 
-  /// What the next bridge that starts offers.
+  /// The service of the next bridge that starts.
   String service = SimBridge.SERVICE;
 
-  /// What callers ask for.
+  /// The name that callers ask for.
   String wantedService = "";
 
   /// How late a message between two threads can be.

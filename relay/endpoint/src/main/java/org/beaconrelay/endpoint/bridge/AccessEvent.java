@@ -32,7 +32,7 @@ public record AccessEvent(
       implements What {}
 
   /// @param issued SHA-256 of the new certificate
-  /// @param login what the secret store has said of the broker's token: any text
+  /// @param login the secret store's facts about the broker's token: any text
   public record Certified(String issued, SortedMap<String, String> login) implements What {}
 
   /// @param detail any text, or empty

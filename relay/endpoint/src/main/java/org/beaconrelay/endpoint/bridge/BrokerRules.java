@@ -17,14 +17,14 @@ public interface BrokerRules {
 
   /// A broker that is served.
   ///
-  /// @param name what its operator calls it; empty if it has no name
+  /// @param name as the operator has chosen it; empty if the broker has no name
   /// @param services see [ServiceRights#listed]
   record AdmittedBroker(String name, Set<String> services) {}
 
   /// A certificate that a broker gets.
   ///
   /// @param answer the payload of CERTIFICATES
-  /// @param login what the secret store has said of the broker's token; empty without one
+  /// @param login the secret store's facts about the broker's token; empty without one
   @SuppressWarnings("ArrayRecordComponent") // nobody compares them
   record Issued(byte[] answer, X509Certificate certificate, SortedMap<String, String> login) {}
 

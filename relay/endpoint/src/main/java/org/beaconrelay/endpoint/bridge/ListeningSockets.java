@@ -21,7 +21,7 @@ final class ListeningSockets {
   private static final Path IPV6 = Path.of("/proc/net/tcp6");
   private static final Path UNIX = Path.of("/proc/net/unix");
 
-  /// What precedes an IPv4 address in the table of IPv6.
+  /// The prefix of an IPv4 address in the table of IPv6.
   private static final String IPV4_MAPPED = "0{16}FFFF0000";
 
   private ListeningSockets() {}

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A service that a bridge offers.
 ///
-/// @param name what brokers call it; empty for the one that they get if they name none
+/// @param name by which brokers ask for it; empty for the default service
 /// @param proxyHeader how it learns the callers' addresses; null if it does not
 /// @param isTested whether the bridge may connect to it without a caller
 /// @param health null if it has no health check

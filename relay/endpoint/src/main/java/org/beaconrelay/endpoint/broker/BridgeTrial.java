@@ -46,7 +46,7 @@ final class BridgeTrial implements RelayTrial.Attempt {
   private final Set<Integer> metTags = new HashSet<>();
   private final SortedSet<String> missing;
 
-  /// @param services those that bridges have to offer; an empty name for the default one
+  /// @param services the names that bridges have to offer; an empty name for the default one
   BridgeTrial(Access access, IoLoop loop, Collection<String> services) {
     this.access = access;
     this.loop = loop;

@@ -22,7 +22,7 @@ record BrokerRelays(
   /// See [org.beaconrelay.endpoint.Endpoint#prepareRelays].
   ///
   /// @param access with the trust of `next`
-  /// @param services those of the next listeners. Each that works now must keep a bridge.
+  /// @param services the services of the next listeners. Each that works now must keep a bridge.
   void prepare(
       RelayRoute next, Access access, List<String> services, EndpointStatus now, Change change)
       throws IOException, InterruptedException {

@@ -81,7 +81,7 @@ final class CallerListener implements ListeningSocket.Owner {
 
   /// Whether callers still reach the socket.
   ///
-  /// @param files what [#fileId] gives in the process that has served at it
+  /// @param files the results of [#fileId] in the process that has served at it
   boolean isReachable(Set<String> files) throws IOException {
     return !(address instanceof UnixDomainSocketAddress unix)
         || SocketFile.isAmong(unix.getPath(), files);

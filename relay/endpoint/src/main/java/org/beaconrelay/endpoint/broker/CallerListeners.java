@@ -38,7 +38,7 @@ final class CallerListeners {
   /// The addresses at which only the other process listens. Null unless a take-over is under way.
   private @Nullable Set<SocketAddress> givenUp;
 
-  /// That of a take-over, from [#bind] until [#start].
+  /// The uncommitted change of a take-over, from [#bind] until [#start].
   private @Nullable Change pending;
 
   /// @param bridges see [Listener#grants]
@@ -62,7 +62,7 @@ final class CallerListeners {
   /// Listens at each address. At a take-over, it only adopts sockets, and nothing changes for
   /// callers until [#start].
   ///
-  /// @param inherited descriptors of sockets that listen already. Those that are used are removed.
+  /// @param inherited descriptors of sockets that listen already. It removes each one that it uses.
   synchronized void open(Map<SocketAddress, Integer> inherited) throws IOException {
     if (!inherited.isEmpty()) {
       adopt(inherited);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The loop over all addresses of all relays. Each address gets a section of the report.
 ///
-/// @param hops those that `walk` tests behind TCP
+/// @param hops the hops that `walk` tests behind TCP
 record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
   static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(15);
 

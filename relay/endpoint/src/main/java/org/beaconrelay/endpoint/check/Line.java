@@ -5,8 +5,8 @@ package org.beaconrelay.endpoint.check;
 /// @param bridge the tag of the bridge that it is about; empty if there is none, or the check could
 ///   not choose one
 /// @param service the name of the service that it is about; otherwise empty
-/// @param result what was found, or why nothing was tested
-/// @param advice what to change; empty if there is nothing, or if `result` says it
+/// @param result the finding, or the reason why nothing was tested
+/// @param advice the remedy; empty if none is needed, or if `result` says it
 public record Line(
     Hop hop,
     String bridge,

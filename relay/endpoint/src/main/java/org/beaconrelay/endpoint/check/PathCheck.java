@@ -8,7 +8,7 @@ import org.beaconrelay.endpoint.net.IoLoops;
 ///
 /// **Thread:** any; blocks.
 public final class PathCheck {
-  /// What is checked.
+  /// The broker or bridge to check.
   public sealed interface Subject permits BrokerCheck.Settings, BridgeCheck.Settings {}
 
   private PathCheck() {}

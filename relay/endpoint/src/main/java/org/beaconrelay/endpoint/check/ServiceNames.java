@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The host names and CAs that the TLS certificates of services are tested against.
 ///
-/// @param hosts the name that clients expect, by the name of the service. That of the empty name is
-///   for all other services.
+/// @param hosts the name that clients expect, by the name of the service. The entry with the empty
+///   key applies to all other services.
 /// @param authorities null for those of this host
 public record ServiceNames(Map<String, String> hosts, @Nullable List<X509Certificate> authorities) {
   /// @return null if the TLS of this service is not tested

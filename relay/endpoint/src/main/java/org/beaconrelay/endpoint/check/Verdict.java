@@ -128,7 +128,7 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     return offer != null && !offer.names().isEmpty();
   }
 
-  /// What a listener without a name gets at other bridges, if that differs.
+  /// The default services of other bridges that differ from this offer's.
   private List<String> otherDefaults(ServiceOffer own) {
     return visits.stream()
         .flatMap(visit -> Stream.ofNullable(visit.offer()))

@@ -244,7 +244,7 @@ public final class DialledLink implements AutoCloseable {
 
   /// Does the end-to-end handshake with the counterpart of a paired link.
   ///
-  /// @return what `factory` has created
+  /// @return the handler that `factory` has created
   /// @throws IOException if the counterpart does not prove its role in time; the message says why
   public LinkHandler secure(EndToEndTls endToEnd, TunnelFactory factory) throws IOException {
     return secure(endToEnd, endToEnd.timeout(), factory);

@@ -40,7 +40,7 @@ final class EndToEndHandshake implements LinkHandler {
     this.factory = factory;
   }
 
-  /// @param early what the counterpart has sent so far
+  /// @param early the bytes that the counterpart has sent so far
   /// @return fails if the counterpart does not prove its role
   CompletableFuture<LinkHandler> begin(ByteBuffer early) {
     engine = endToEnd.newEngine(Buffers.ALLOCATOR);

@@ -8,7 +8,7 @@ import org.beaconrelay.endpoint.tls.RelayKeyManager;
 
 /// The result of the handshake of a link's outer TLS.
 ///
-/// @param certificate what the server has shown
+/// @param certificate the certificate that the server has shown
 /// @param endsAtRelay false if it ends in front of the relay, as at a load balancer
 /// @param hasProof whether the relay has asked for the endpoint's certificate, and got it
 public record OuterTls(X509Certificate certificate, boolean endsAtRelay, boolean hasProof) {

@@ -198,7 +198,7 @@ final class RelayHandshake implements LinkHandler {
     }
   }
 
-  /// What follows is not TLS, unless that ends in front of the relay (docs/protocol.md, section 6).
+  /// The next bytes are plain, unless TLS ends in front of the relay (docs/protocol.md, section 6).
   @Override
   public boolean onTlsEnd() throws IOException {
     OuterTls tls = outerTls;

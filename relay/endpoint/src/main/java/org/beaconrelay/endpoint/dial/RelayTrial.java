@@ -26,7 +26,7 @@ public final class RelayTrial {
   /// Longer than a link waits for TCP, so that this has its own message.
   private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
-  /// What has to work at one address. Blocks until it is done or interrupted.
+  /// The step that has to succeed at one address. Blocks until it is done or interrupted.
   public interface Attempt {
     void run(Replica replica) throws IOException, InterruptedException;
   }
@@ -44,7 +44,7 @@ public final class RelayTrial {
     this.attempt = attempt;
   }
 
-  /// @param failure what it means if no attempt succeeds
+  /// @param failure the start of the message if no attempt succeeds
   /// @throws IOException then, with the cause for each relay
   public static void run(RelayRoute route, String failure, Attempt attempt)
       throws IOException, InterruptedException {

@@ -129,7 +129,7 @@ public final class Relays {
 
   // ---- reachability
 
-  /// A dial can outlast its relay. What it reports then appears nowhere.
+  /// A dial can outlast its relay. Its reports then appear nowhere.
   public synchronized Reachability at(Replica replica) {
     if (!route().relays().contains(replica.relay())) {
       return new Reachability(replica.peer(), EndpointObserver.SILENT);

@@ -22,7 +22,7 @@ abstract class EnrolmentEnd implements LinkHandler {
   /// The frames that the peer may still send.
   private final Set<EnrolmentFrame> allowed;
 
-  /// What has come of the next frame.
+  /// The bytes of the next frame that have arrived.
   private final ByteBuf frame =
       Unpooled.buffer(FrameHeader.LENGTH, FrameHeader.LENGTH + MAX_PAYLOAD_BYTES);
 

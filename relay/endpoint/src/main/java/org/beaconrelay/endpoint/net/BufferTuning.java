@@ -98,12 +98,12 @@ public final class BufferTuning {
   private boolean isTunedByKernel;
   private boolean isNear;
 
-  /// What was read since the last check, and when that began.
+  /// The bytes read since the last check, and the time of that check.
   private int uncheckedBytes;
 
   private long uncheckedSinceMs;
 
-  /// What was read since data has begun to come fast.
+  /// The bytes read since data has begun to come fast.
   private long transferBytes;
 
   private boolean hasTimer;
@@ -140,7 +140,7 @@ public final class BufferTuning {
     coverWindow();
   }
 
-  /// @param creditBytes what the tunnel would have taken
+  /// @param creditBytes the most that the tunnel would have taken
   public void onRead(int readBytes, int creditBytes) {
     coverWindow();
     if (uncoveredBytes > 0) {

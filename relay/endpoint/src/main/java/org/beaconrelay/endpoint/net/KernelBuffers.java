@@ -18,7 +18,7 @@ public final class KernelBuffers implements BufferTuning.Kernel {
   private static final int TCP_MAXSEG = 2;
   private static final int TCP_WINDOW_CLAMP = 10;
 
-  /// That of jumbo frames, so that only loopback is affected.
+  /// The size of a jumbo frame, so that only loopback is affected.
   private static final int MAX_SEGMENT_BYTES = 9_000;
 
   /// Twice the default of `net.core.rmem_max`, until a socket has shown the real one.

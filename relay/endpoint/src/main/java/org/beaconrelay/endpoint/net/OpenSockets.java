@@ -40,7 +40,7 @@ public final class OpenSockets {
     await(sockets);
   }
 
-  /// Waits until sockets that are closing have sent their last bytes. Those that take longer are
+  /// Waits until sockets that are closing have sent their last bytes. A socket that takes longer is
   /// reset.
   public static void awaitClosed(List<Socket> sockets) {
     await(sockets);

@@ -35,7 +35,7 @@ public abstract class StreamSocket extends LoopSocket {
   private boolean isHalfOpen;
   private boolean isReading;
 
-  /// What the kernel has taken so far.
+  /// The bytes that the kernel has taken so far.
   private long sentBytes;
 
   /// When the turn of the last send began, which costs no reading of the clock.
@@ -77,7 +77,7 @@ public abstract class StreamSocket extends LoopSocket {
     return true;
   }
 
-  /// Sending has failed. What the kernel has received can still be read.
+  /// Sending has failed. The data that the kernel has received can still be read.
   abstract void onOutputFailure(IOException problem);
 
   /// The peer is dead. A reset follows.

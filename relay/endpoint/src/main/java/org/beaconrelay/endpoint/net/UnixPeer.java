@@ -24,7 +24,7 @@ class UnixPeer {
   private static final short NLM_F_REQUEST = 1;
   private static final long NO_COOKIE = -1;
 
-  // What a request asks for, and the type of that attribute in the answer.
+  // The flag that asks for the peer, and the type of that attribute in the answer.
   private static final int UDIAG_SHOW_PEER = 0x04;
   private static final int UNIX_DIAG_PEER = 2;
   private static final int UDIAG_SHOW_MEMINFO = 0x20;

@@ -40,7 +40,7 @@ final class UnreadByte {
   private Delay delay = Delay.NONE;
   private boolean isKept;
 
-  /// What was read between two times at which the queue was empty. Its last packet has no more.
+  /// The bytes read between two times at which the queue was empty. The last packet is no larger.
   private long burstBytes;
 
   private boolean hasBurstEnded;

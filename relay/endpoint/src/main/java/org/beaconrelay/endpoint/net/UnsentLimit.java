@@ -12,7 +12,7 @@ import org.beaconrelay.machines.session.KernelAccount;
 /// process, and by default has room for about six. A reader that stalls keeps its long queue.
 ///
 /// The FIN waits until a long queue has drained. While a slowed reader drains it, the sender sees
-/// no progress. If that sender resets meanwhile, what its endpoint has not read yet can be
+/// no progress. If that sender resets meanwhile, data that its endpoint has not read can be
 /// discarded.
 ///
 /// | state | leads to | when |
@@ -25,7 +25,7 @@ import org.beaconrelay.machines.session.KernelAccount;
 final class UnsentLimit {
   /// The send queue of a TCP socket.
   interface Kernel {
-    /// What it has taken so far.
+    /// The bytes that the kernel has taken so far.
     long takenBytes();
 
     long unsentBytes();
@@ -80,7 +80,7 @@ final class UnsentLimit {
   private final KernelAccount account;
   private State state = State.SHORT;
 
-  /// What the kernel had taken when its queue was last checked.
+  /// The bytes that the kernel had taken when its queue was last checked.
   private long checkedBytes;
 
   /// The same for the reader's speed, and when that was.

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// A bridge process, as a broker sees it.
 ///
 /// @param tag as the bridge shows it
-/// @param services those that this broker may use
+/// @param services the services that this broker may use
 /// @param defaultService the one that a listener without a name gets; null if it gets none
-/// @param unreachable those services that the bridge cannot reach
+/// @param unreachable the services that the bridge cannot reach
 /// @param connections of this broker, up to a second ago
 public record BridgeStatus(
     String tag,

@@ -176,7 +176,7 @@ final class BrokerAccounts {
     }
   }
 
-  /// What a broker must have carried to get the next series.
+  /// The bytes that a broker must have carried to get the next series.
   private long priceBytes() {
     if (series >= MAX_SERIES) {
       return Long.MAX_VALUE;

@@ -27,12 +27,12 @@ public interface EndpointObserver {
   /// minute are reported, so all can be logged.
   ///
   /// @param isLost false if it can be reached
-  /// @param change what has changed, in one line
+  /// @param change a description, in one line
   void onChange(boolean isLost, String change);
 
   /// An operation failed. The endpoint continues and retries, so the same can be reported often.
   ///
-  /// @param problem what failed and why, in one line
+  /// @param problem the failure and its cause, in one line
   void onProblem(String problem);
 
   /// A line for the debug log. There can be several for each connection.

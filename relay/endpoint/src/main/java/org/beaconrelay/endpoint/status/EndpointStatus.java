@@ -14,11 +14,11 @@ import org.beaconrelay.machines.session.RefuseReason;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
-/// What an endpoint is doing, for its operator. It names no caller and no info_hash.
+/// The current state of an endpoint, for its operator. It names no caller and no info_hash.
 ///
 /// @param tag of a bridge process; empty at a broker
 /// @param relays the relays: one for each address of their names
-/// @param targets what is behind the relays: the services of a bridge, or the bridge of a broker
+/// @param targets the peers behind the relays: the services of a bridge, or the bridge of a broker
 /// @param bridges at a broker: the bridge processes with which it shares tunnels
 /// @param wantedServices at a broker: the services of its listeners
 /// @param listenerFault at a broker: why its listeners make it unfit for callers; else empty
@@ -76,7 +76,7 @@ public record EndpointStatus(
 
   /// The connections of callers.
   ///
-  /// @param open those that are open, or wait for a tunnel
+  /// @param open the connections that are open, or wait for a tunnel
   /// @param waiting further ones, which wait for room within `limit`
   /// @param serviceLimits at a bridge: the limits of the services that have their own
   /// @param opened total number of accepted connections

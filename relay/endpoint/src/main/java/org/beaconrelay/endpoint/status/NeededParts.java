@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 public final class NeededParts {
   private NeededParts() {}
 
-  /// The parts that have to work: those that worked before. If one of these is gone, new parts have
-  /// to work too, because a new name can be a typing error.
+  /// The parts that have to work, because they worked before. If one of them is gone, new parts
+  /// have to work too, because a new name can be a typing error.
   ///
   /// @param next the parts of the next configuration
   public static Predicate<String> of(Set<String> next, Set<String> working, Set<String> failing) {

@@ -4,7 +4,7 @@ import java.time.Instant;
 
 /// Whether a relay, the bridge or a service can be reached.
 ///
-/// @param peer what it is
+/// @param peer the relay, service or bridge
 /// @param state the result of the latest attempt to connect
 /// @param since when the state changed
 /// @param links links that wait at a relay, or tunnels to the bridge

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.beaconrelay.base.text.JsonRecords;
 import org.jspecify.annotations.Nullable;
 
-/// What a bridge or broker has carried since its start, by name. Open connections count.
+/// The traffic of a bridge or broker since its start, by name. Open connections count.
 ///
 /// The figures are read one after the other. So the sums of the two lists can differ by what has
 /// moved meanwhile.
@@ -30,8 +30,8 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
 
   /// Totals, which only grow.
   ///
-  /// @param toServiceBytes what callers have sent
-  /// @param fromServiceBytes what services have sent
+  /// @param toServiceBytes the bytes that callers have sent
+  /// @param fromServiceBytes the bytes that services have sent
   /// @param opened connections to a service; at a broker, callers, also those that it then refuses
   public record Counts(long toServiceBytes, long fromServiceBytes, long opened, long refused) {
     public static final Counts ZERO = new Counts(0, 0, 0, 0);
@@ -76,8 +76,8 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
 
   /// All processes that have one name.
   ///
-  /// @param name as in the access log: that of its invitation, or the subject of its certificate.
-  ///   It is foreign text.
+  /// @param name as in the access log: its invitation's name, or the subject of its certificate. It
+  ///   is foreign text.
   /// @param open its open connections
   /// @param tunnels 0 if it is not connected
   /// @param roundTrip read only on demand: for a fleet, that costs several times as much as the

@@ -27,10 +27,10 @@ public final class TrafficLedger {
   private final ServiceAccount otherServices = new ServiceAccount(Traffic.OTHER);
   private final BrokerAccounts brokers = new BrokerAccounts();
 
-  /// Those in use, and then the former ones, the latest first. It is replaced, and never changed.
+  /// The services in use, and then the former ones, the latest first. The map is only replaced.
   private volatile Map<String, ServiceAccount> services = Map.of();
 
-  /// @param services those of a bridge, or of a broker's listeners
+  /// @param services the services of a bridge, or of a broker's listeners
   public TrafficLedger(Loop clock, Collection<String> services) {
     this.clock = clock;
     use(services);

@@ -1,4 +1,4 @@
-/// What an endpoint tells its operator: events, counters, and what can be reached.
+/// An endpoint's reports to its operator: events, counters, and the reachability of its peers.
 @NullMarked
 package org.beaconrelay.endpoint.status;
 

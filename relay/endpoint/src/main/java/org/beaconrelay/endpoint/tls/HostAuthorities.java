@@ -14,9 +14,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.beaconrelay.base.pki.CertificateFile;
 
-/// The certificate authorities that this host trusts: those of SSL_CERT_FILE, as for OpenSSL.
-/// Without it, those of the host's bundle, and those of this Java. The runtime of the packages has
-/// none of its own, but a bundle for hosts without one.
+/// The certificate authorities that this host trusts. They come from SSL_CERT_FILE, as for OpenSSL,
+/// or else from the host's bundle and from this Java. The runtime of the packages has none of its
+/// own, but a bundle for hosts without one.
 public final class HostAuthorities {
   /// Debian and Alpine, Red Hat, SUSE, and the packages.
   private static final List<Path> BUNDLES =

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 public final class ServerTrust extends ChainCheck {
-  /// What is dialled, with the words for its messages.
+  /// The kind of server that is dialled, with the words for its messages.
   public enum Server {
     RELAY("relay", "--relay-ca", "its --tls-cert", "Write a name of the certificate in --relay"),
     STORE(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a broker does to the files at the path of a Unix domain socket.
+/// A broker's handling of the files at the path of a Unix domain socket.
 final class SocketFileTest {
   private final IoLoops loops = IoLoops.start("test-socket", 1);
   private final IoLoop loop = loops.next();

@@ -42,7 +42,7 @@ public final class FramesFuzz {
     SHARED_BROKER
   }
 
-  /// What a tunnel has done with its input.
+  /// A tunnel's reaction to its input.
   ///
   /// @param failure empty if there is none
   /// @param sent to the peer, and then to each application, in hexadecimal digits

@@ -30,7 +30,7 @@ public final class EnrolmentFuzz {
   /// More than all frames that a peer may send.
   private static final int TOO_MANY_BYTES = 5 * MAX_REQUEST_BYTES;
 
-  /// @param results what the end has passed on, in hexadecimal digits, and its failure
+  /// @param results the payloads that the end has passed on, in hexadecimal digits, and its failure
   private record Outcome(boolean isOpen, List<String> results) {}
 
   private final MemorySocket link = new MemorySocket();

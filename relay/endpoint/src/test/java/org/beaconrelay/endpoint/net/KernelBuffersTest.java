@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What the options do to a real socket.
+/// The effect of the options on a real socket.
 final class KernelBuffersTest {
   private static final int SO_BUF_LOCK = 72;
   private static final int TCP_WINDOW_CLAMP = 10;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What connections add to the figures, in virtual time.
+/// The effect of connections on the figures, in virtual time.
 final class TrafficLedgerTest {
   private static final LocalSocket.Owner TUNNEL =
       new LocalSocket.Owner() {

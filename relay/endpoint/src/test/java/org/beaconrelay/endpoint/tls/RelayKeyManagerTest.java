@@ -52,7 +52,7 @@ final class RelayKeyManagerTest {
   /// Connects to a server that asks for a certificate.
   ///
   /// @param alpn the protocols of the server; without any, TLS ends in front of the relay
-  /// @return what the endpoint has shown
+  /// @return the certificates that the endpoint has shown
   private static List<?> shown(EndpointIdentity identity, String... alpn) throws Exception {
     KeyedCertificate own = RelayFixture.certificate();
     SSLContext context = SSLContext.getInstance("TLSv1.3");

@@ -284,7 +284,7 @@ public final class BridgeFolder extends BridgeIdentity {
     return index.find(id);
   }
 
-  /// @return what the file has, which can lack a revocation
+  /// @return the record in the file, which can lack a revocation
   private @Nullable InvitedBroker read(String id) throws IOException {
     if (!ID.matcher(id).matches()) {
       return null;

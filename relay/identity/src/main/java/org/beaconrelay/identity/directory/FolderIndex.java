@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any; blocks.
 final class FolderIndex {
   interface Reader {
-    /// @return what the file has; null if it is no record
+    /// @return the record in the file; null if it has none
     @Nullable InvitedBroker read(String id) throws IOException;
   }
 

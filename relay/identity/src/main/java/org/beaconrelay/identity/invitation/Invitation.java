@@ -57,14 +57,14 @@ public record Invitation(
     }
   }
 
-  /// What an invitation of any kind begins with.
+  /// The start of an invitation of any kind.
   private static final Pattern PREFIX = Pattern.compile("beacon(join)?1_");
 
   private static final int MAX_BYTES = 1 << 16;
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9_-]+");
 
-  /// What mail programs put into a long line: blanks of all kinds, line ends, `>` in front of a
-  /// quoted line, `=` at a soft break, and soft hyphens.
+  /// The characters that mail programs put into a long line: blanks of all kinds, line ends, `>` in
+  /// front of a quoted line, `=` at a soft break, and soft hyphens.
   private static final Pattern WRAPPING = Pattern.compile("[\\s\\p{Z}\\p{Cf}>=]+");
 
   /// The invitation as one line of text. It contains the private key.

@@ -34,7 +34,7 @@ public record Login(String mount, String role) {
     return "beacon:" + infoHash;
   }
 
-  /// What [#parse] reads.
+  /// The text that [#parse] reads.
   @Override
   public String toString() {
     return mount + "/" + role;

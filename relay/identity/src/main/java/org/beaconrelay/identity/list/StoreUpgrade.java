@@ -29,7 +29,7 @@ public final class StoreUpgrade {
   private final Revocations revocations;
   private final AtomicBoolean hasUpgraded = new AtomicBoolean();
 
-  /// @param revocations those of this process, which a restore to format 1 must not undo
+  /// @param revocations as this process knows them. A restore to format 1 must not undo them.
   StoreUpgrade(StoreTurns store, String infoHash, Revocations revocations) {
     this.store = store;
     this.infoHash = infoHash;
@@ -95,7 +95,7 @@ public final class StoreUpgrade {
   /// Steps 2 and 3. If a writer comes before step 3, only that is repeated, so a busy list gets its
   /// upgrade too.
   private final class Copy implements StoreTurns.Attempt<Entry> {
-    /// What the pages have; null if they are still to be written.
+    /// The list that the pages have; null if they are still to be written.
     private @Nullable BrokerList copied;
 
     @Override

@@ -223,7 +223,7 @@ public final class StoredIdentity extends BridgeIdentity {
     if (list.head().lacksRevocations()) {
       list.changeHead(head -> head);
     }
-    list.moveToPages(broker -> broker.denied() == null); // those that an upgrade has left there
+    list.moveToPages(broker -> broker.denied() == null); // an upgrade leaves some in the head
     for (int left = ListPage.COUNT; left > 0; left--) {
       int page = (upkeepPage + 1) % ListPage.COUNT;
       upkeepPage = page;

@@ -446,7 +446,7 @@ final class StoredList {
 
   /// Changes the head, and writes back the revocations that it has lost.
   ///
-  /// @return what the store has then
+  /// @return the head that the store has then
   Head changeHead(Change<ListHead> change) throws IOException {
     return store.run(
         writer -> {
@@ -473,7 +473,7 @@ final class StoredList {
 
   /// Changes a page, writes back the revocations that it has lost, and corrects its stamp.
   ///
-  /// @return what the store has then
+  /// @return the page that the store has then
   BrokerList changePage(int number, Change<BrokerList> change) throws IOException {
     return changePage(number, change, _ -> {});
   }

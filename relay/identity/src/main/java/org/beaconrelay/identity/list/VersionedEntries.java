@@ -48,8 +48,7 @@ public interface VersionedEntries {
   /// @return null if the store does not keep this version
   @Nullable Entry read(String name, long version) throws IOException;
 
-  /// What this client may do with each of these entries: `create`, `read` and `update`. It writes
-  /// nothing.
+  /// The rights of this client on each entry: `create`, `read` and `update`. It writes nothing.
   default Map<String, Set<String>> rightsOn(List<String> names) throws IOException {
     return names.stream().collect(Collectors.toMap(name -> name, _ -> ALL_RIGHTS));
   }

@@ -36,7 +36,7 @@ public final class ClientCertificate {
   private String problem = "";
 
   /// @param source null if the files can be read only once
-  /// @param files those that `source` reads
+  /// @param files the files that `source` reads
   public ClientCertificate(
       @Nullable KeyedCertificate first, @Nullable Source source, List<Path> files) {
     this.latest = first;
@@ -96,7 +96,7 @@ public final class ClientCertificate {
     return Stream.ofNullable(latest);
   }
 
-  /// @return what the server does, and the remedy; null if this failure has another cause
+  /// @return the server's behaviour, and the remedy; null if this failure has another cause
   public synchronized @Nullable String explain(Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       Matcher alert = ALERT.matcher(String.valueOf(each.getMessage()));

@@ -46,7 +46,7 @@ public final class Credential {
     this.fixed = fixed;
   }
 
-  /// @param origin what messages call it, such as a flag
+  /// @param origin its name in messages, such as a flag
   public static Credential ofFile(String origin, Path file) {
     return new Credential(origin, file, null);
   }

@@ -176,7 +176,7 @@ final class StoreAnswer {
         .formatted(status, error.isEmpty() ? "" : " (" + error + ")");
   }
 
-  /// @param refusalAdvice what to do after a 403
+  /// @param refusalAdvice the remedy for a 403
   /// @throws IOException unless the request has succeeded
   StoreAnswer requireOk(String refusalAdvice) throws IOException {
     if (isForeign) {

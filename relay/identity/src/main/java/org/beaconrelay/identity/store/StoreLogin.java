@@ -102,7 +102,7 @@ public final class StoreLogin {
     };
   }
 
-  /// What an operator should look at after a 403.
+  /// The operator's remedy for a 403.
   String refusalAdvice() {
     return switch (method) {
       case Token(Credential given) -> "Check the token of %s and its policy".formatted(given);

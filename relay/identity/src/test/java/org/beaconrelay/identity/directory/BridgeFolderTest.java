@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What holds only for an identity in a directory.
+/// The rules that hold only for an identity in a directory.
 final class BridgeFolderTest {
   @RegisterExtension private final Enrolments site = new Enrolments();
   @TempDir private Path directory;

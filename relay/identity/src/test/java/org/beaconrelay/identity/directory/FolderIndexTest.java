@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a bridge finds of a broker between two scans of the directory.
+/// A bridge's lookups of a broker between two scans of the directory.
 final class FolderIndexTest {
   private static final int MANY = 10 * FolderIndex.SAMPLE_SIZE;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a broker saves when a renewal brings other relay options.
+/// The state that a broker saves when a renewal brings other relay options.
 final class NextRelayTest {
   private static final Map<String, String> NEXT = Map.of("relay", "next:443");
 

@@ -119,7 +119,7 @@ final class SimBridge {
     }
   }
 
-  /// What a bridge does every second.
+  /// The work that a bridge does every second.
   void tick() throws IOException {
     long latest = rules.revision();
     if (latest != revision) {

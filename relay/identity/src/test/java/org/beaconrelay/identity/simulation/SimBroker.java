@@ -25,7 +25,7 @@ final class SimBroker {
   final String name;
   final Invitation invitation;
 
-  /// What it was invited to, and then the list of each `beacon change` that may have hit it. An
+  /// The list of its invitation, and then the list of each `beacon change` that may have hit it. An
   /// empty one means all.
   final List<Set<String>> services = new ArrayList<>();
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SimStore {
   private static final int KEPT_VERSIONS = 10;
 
-  /// What a process reaches.
+  /// The node that a process reaches.
   enum Node {
     ACTIVE,
     /// Answers reads from its copy, which lags.
@@ -34,7 +34,7 @@ final class SimStore {
     DOWN
   }
 
-  /// What else happens before and after a request.
+  /// The faults that can happen before and after a request.
   interface Faults {
     boolean happens(int oneIn);
 

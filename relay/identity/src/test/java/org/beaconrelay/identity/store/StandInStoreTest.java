@@ -12,7 +12,7 @@ import org.beaconrelay.testing.StandInStore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/// What tests that freeze a bridge need of the stand-in.
+/// The behaviour of the stand-in that tests with a frozen bridge need.
 final class StandInStoreTest {
   private static final int PATIENCE_MS = 30_000;
 

@@ -17,11 +17,11 @@ public interface AccessListener {
   default void onOpened(
       TunnelPeer peer, Service service, OpenRequest request, LocalSocket leg, long connectNs) {}
 
-  /// @param service what the request means; the bridge may have no service of this name
+  /// @param service the name that the request means; the bridge may have no such service
   default void onRefused(TunnelPeer peer, String service, OpenRequest request, Refusal reason) {}
 
   /// @param issued SHA-256 of the new certificate
-  /// @param login what the secret store has said of the broker's token; empty without one
+  /// @param login the secret store's facts about the broker's token; empty without one
   default void onCertified(TunnelPeer peer, String issued, SortedMap<String, String> login) {}
 
   default void onDenied(TunnelPeer peer, DeniedException denial) {}

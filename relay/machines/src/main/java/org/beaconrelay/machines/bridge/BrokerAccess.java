@@ -45,7 +45,7 @@ final class BrokerAccess {
   /// its meaning.
   private volatile ServiceOffer services = ServiceOffer.NONE;
 
-  /// What the rules have allowed at the last check; null before the first, and for an enrolment.
+  /// The broker's rights at the last check; null before the first, and for an enrolment.
   private @Nullable ServiceRights rights;
 
   private boolean isBeingChecked;

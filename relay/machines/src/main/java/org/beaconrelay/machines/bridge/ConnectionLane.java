@@ -30,7 +30,7 @@ final class ConnectionLane {
     final ConnectionLane lane;
     final BrokerProcess process;
 
-    /// Those of its service.
+    /// The places of its service.
     final Places places;
 
     private final List<Object> ids;

@@ -33,7 +33,7 @@ final class ConnectionLimits {
   /// Also of removed services that still have connections.
   private final Map<String, Places> byService = new LinkedHashMap<>();
 
-  /// Those of the services that callers can ask for.
+  /// The places of the services that callers can ask for.
   private List<Places> offered = List.of();
 
   /// @param brokers the number of brokers that are connected

@@ -14,7 +14,7 @@ final class DialSpread {
   /// few slow handshakes would decide it. With more, a small fleet would never complete one.
   private static final int BATCH = 64;
 
-  /// The time to open a tunnel until the first measurement: that of a small host.
+  /// The time to open a tunnel until the first measurement, as on a small host.
   private static final long ASSUMED_TUNNEL_US = 8_000;
 
   /// The most that a measurement counts for, so that brokers with slow handshakes cannot inflate

@@ -133,8 +133,8 @@ public final class TunnelPeer {
     return requireNonNull(quota);
   }
 
-  /// The current key of the broker's process: that of the session's newest tunnel, because a
-  /// renewal changes it.
+  /// The current key of the broker's process, from the session's newest tunnel, because a renewal
+  /// changes it.
   Object key() {
     return newest().credentials.key();
   }

@@ -62,7 +62,7 @@ public final class WaitingLink {
     return pool.route;
   }
 
-  /// What the link announces.
+  /// The tag that the link announces.
   public BridgeTag tag() {
     return BridgeTag.of(pool.limits.tag());
   }

@@ -70,7 +70,7 @@ public final class BrokerPlan {
   private volatile List<BridgeReport> bridges = List.of();
 
   /// @param loops all event loops of the broker
-  /// @param services those of the listeners
+  /// @param services the services of the listeners
   /// @param memory for the buffers of all connections
   public BrokerPlan(
       List<? extends Loop> loops,
@@ -177,7 +177,7 @@ public final class BrokerPlan {
 
   /// The listeners have changed, and each [Entrance] tells that.
   ///
-  /// @param services those of the listeners, which share `--max-connections`
+  /// @param services the services of the listeners, which share `--max-connections`
   /// @param drainTimeout callers whose entrance is withdrawn are reset after this time, unless it
   ///   is given back before; [Duration#ZERO]: never. The same at each call.
   public void onListenersChanged(List<String> services, Duration drainTimeout) {

@@ -31,7 +31,7 @@ final class CallerRoom {
   /// Also of withdrawn listeners that still have callers.
   private final Map<String, Group> groups = new LinkedHashMap<>();
 
-  /// Those of the listeners.
+  /// The groups of the services that have a listener.
   private List<Group> listed = List.of();
 
   /// The oldest first.

@@ -135,7 +135,7 @@ public final class Dial {
     return route;
   }
 
-  /// What the link announces. With [BridgeTag#LIST], the result must go to [#onListed] or
+  /// The tag that the link announces. With [BridgeTag#LIST], the result must go to [#onListed] or
   /// [#onFailure].
   public BridgeTag tag() {
     return target;
@@ -160,7 +160,7 @@ public final class Dial {
     return state == State.WAITING ? isQueued : state != State.CONNECTING;
   }
 
-  /// A minimum for two timeouts: that of the end-to-end handshake, and that of the bridge's HELLO.
+  /// A minimum for the timeouts of the end-to-end handshake and of the bridge's HELLO.
   public long greetingMs() {
     return greetingMs;
   }

@@ -56,7 +56,7 @@ final class DialJitter {
     return Math.min(SPREADS_BETWEEN_SEARCHES * spreadMs, Timeouts.MAX_SPREAD_MS);
   }
 
-  /// A relay or bridge stops, so all its brokers need new tunnels. Those without callers spread
+  /// A relay or bridge stops, so all its brokers need new tunnels. Brokers without callers spread
   /// their dials over the time that the bridge needs for them anyway. Then a caller meets no queue.
   void onPlannedStop(long nowMs) {
     if (spreadMs > 0 && !defersDials(nowMs)) {

@@ -266,8 +266,8 @@ final class LoopSessions implements Dial.Host {
     return false;
   }
 
-  /// For each bridge, an active loop keeps tunnels on two routes, those of newer sessions first.
-  /// Any other session keeps a tunnel only while it has connections.
+  /// For each bridge, an active loop keeps tunnels on two routes, and prefers newer sessions. Any
+  /// other session keeps a tunnel only while it has connections.
   private void retireSurplus(long nowMs) {
     Map<Integer, Set<Route>> keptByTag = new HashMap<>();
     for (SessionRow row : List.copyOf(sessions.sequencedValues().reversed())) {

@@ -45,7 +45,7 @@ public final class TriedBridges {
 
   /// Takes one listed bridge after the other, beginning with the one that was used least lately.
   ///
-  /// @param listed those of newer links first
+  /// @param listed the tags that the relay has listed, with the tags of newer links first
   BridgeTag next(List<Integer> listed) {
     if (listed.size() < 2) {
       return BridgeTag.NONE;

@@ -36,7 +36,7 @@ public final class BridgeSession extends Session {
     tunnels.add(tunnel);
   }
 
-  /// @param services what the certificate of this tunnel gives access to
+  /// @param services the services to which the certificate of this tunnel gives access
   public void receiveOpen(SessionTunnel from, OpenFrame open, Services services)
       throws IOException {
     int number = open.number();

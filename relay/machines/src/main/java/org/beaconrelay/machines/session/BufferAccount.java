@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The memory for all send buffers, or for all receive buffers, is a *pool*. It is *uncontended*
 /// while half of it is free. The share is then large, however many connections there are. Otherwise
 /// it shrinks with the number of buffers that hold data. A buffer is *unstarted* until its reader
-/// has consumed a byte. Those count separately, so that connections which wait at a full bridge do
-/// not shrink the shares of the open ones.
+/// has consumed a byte. Such buffers count separately, so that connections which wait at a full
+/// bridge do not shrink the shares of the open ones.
 ///
 /// **Thread:** that of its session.
 final class BufferAccount {

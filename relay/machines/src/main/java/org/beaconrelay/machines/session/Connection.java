@@ -192,7 +192,7 @@ public final class Connection implements LocalSocket.Owner {
     setBlocked(false);
   }
 
-  /// Ends both directions. What still comes for the socket is discarded.
+  /// Ends both directions. Data that still comes for the socket is discarded.
   void abort(EndKind kind, int reason) {
     receiving.discardInput();
     finish(kind, reason);

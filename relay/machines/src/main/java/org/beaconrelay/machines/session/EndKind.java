@@ -5,7 +5,7 @@ package org.beaconrelay.machines.session;
 public enum EndKind {
   /// All bytes were sent. The other direction continues.
   END,
-  /// The sender has aborted the connection. What it has sent before still counts.
+  /// The sender has aborted the connection. The data that it has sent before still counts.
   RESET,
   /// The bridge aborts the connection, because it has not connected it to the service.
   REFUSED;

@@ -49,7 +49,7 @@ public final class KernelAccount {
   /// The most that one buffer may keep after a sudden growth. The fraction shrinks with the free
   /// memory: all of 36 MiB, half of 18 MiB, or a sixth of 6 MiB.
   ///
-  /// @param ownBytes what that buffer counts now
+  /// @param ownBytes the size with which that buffer counts now
   public long shareBytes(long ownBytes) {
     double leftBytes = Math.max(0, freeBytes() + ownBytes);
     return (long) (leftBytes * leftBytes / peerBytes());

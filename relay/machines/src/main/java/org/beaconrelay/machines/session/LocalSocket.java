@@ -218,7 +218,7 @@ public final class LocalSocket {
   public void onClosed() {
     releaseEarly();
     if (inputEnded && output == Output.OPEN && owner != null) {
-      owner.sendReset(); // what the peer still sends cannot be delivered
+      owner.sendReset(); // further data of the peer cannot be delivered
     }
     endInput(false);
   }
@@ -242,7 +242,7 @@ public final class LocalSocket {
     }
   }
 
-  /// Writes to the socket have failed. What it has received is still forwarded, unless that stalls.
+  /// Writes to the socket have failed. Its received data is still forwarded, unless that stalls.
   ///
   /// @param isReset false if the FIN arrived before the reset, so that the unread data is complete
   public void onBroken(boolean isReset) {
@@ -264,7 +264,7 @@ public final class LocalSocket {
 
   /// Closes a socket whose input is complete, but to which writes have failed.
   private void closeBroken(Owner to) {
-    to.sendReset(); // what the peer still sends cannot be delivered
+    to.sendReset(); // further data of the peer cannot be delivered
     to.flushTunnel();
     socket.close();
   }
@@ -333,7 +333,7 @@ public final class LocalSocket {
   /// arrived at the other end of the socket, or has stalled.
   public void abort() {
     isCut = true;
-    inputEnded = true; // what the socket still sends is discarded
+    inputEnded = true; // further data from the socket is discarded
     if (output != Output.OPEN) {
       setCredit(UNLIMITED); // a client may not read the answer until it has sent its request
     }

@@ -28,8 +28,8 @@ final class ReceiveBuffer {
   /// The usual output queue of a socket: the data of one full frame.
   private static final int MAX_WRITE_BYTES = 1 << 16;
 
-  /// The output queue during a transfer: what a tunnel reads in one turn, so that none of it is
-  /// copied for a reader that keeps up.
+  /// The output queue during a transfer has the size of a tunnel's reads in one turn, so that none
+  /// of it is copied for a reader that keeps up.
   private static final int TRANSFER_WRITE_BYTES = 288 << 10;
 
   /// A socket that has consumed this much is in a transfer: the kernel takes far less for a reader

@@ -256,7 +256,7 @@ final class ReceiveStream {
     return ackable() - acked;
   }
 
-  /// The connection is over. What the kernel has not taken yet still counts in the budget.
+  /// The connection is over. Data that the kernel has not taken yet still counts in the budget.
   void close(@Nullable LocalSocket local) {
     buffer.clear();
     if (local != null && local.socket().isOpen() && local.socket().pendingBytes() > 0) {

@@ -1,7 +1,6 @@
 package org.beaconrelay.machines.session;
 
-/// What a caller asks a bridge for: the service name and the caller's address. Each OPEN repeats
-/// it.
+/// A caller's request to a bridge: the service name and the caller's address. Each OPEN repeats it.
 public interface Request {
   /// For the connections of a bridge, which sends no OPEN.
   Request NONE = _ -> new byte[0];

@@ -16,10 +16,10 @@ final class SendBuffer {
   /// The buffer for such copies. It holds at least four, and wastes little if no more follow.
   private static final int COLLECTING_BYTES = 1 << 13;
 
-  /// What a buffer may always hold, so that its connection never stops for good.
+  /// The size that a buffer may always have, so that its connection never stops for good.
   private static final int MIN_BYTES = 1 << 11;
 
-  /// The most that it may hold when the pool is used up: what a peer receives between two CONFIRMs.
+  /// The most that it may hold when the pool is used up: the data between two CONFIRMs of a peer.
   private static final int MAX_UNPOOLED_BYTES = 1 << 20;
 
   /// The smallest share while the pool has room. Smaller reads would cost much processor time.
@@ -65,7 +65,7 @@ final class SendBuffer {
 
   /// How much more the budget allows it to hold.
   ///
-  /// @param slowStartBytes what it may hold instead of its share, while the pool has room
+  /// @param slowStartBytes the size that it may have instead of its share, while the pool has room
   long roomBytes(long slowStartBytes) {
     if (budget.isExhausted()) {
       return MIN_BYTES - account.bytes();

@@ -188,7 +188,7 @@ public abstract class Session {
 
   /// A part of a DATA frame.
   ///
-  /// @param attempt that of the connection when the frame began
+  /// @param attempt the connection's attempt when the frame began
   public void receiveData(Connection connection, int attempt, ByteBuf part)
       throws ProtocolException {
     if (connection.attempt != attempt

@@ -15,7 +15,7 @@ public record BridgeNotice(boolean isFull, ServiceOffer unreachable) {
   /// The state that a broker assumes until the first notice.
   public static final BridgeNotice NONE = new BridgeNotice(false, ServiceOffer.NONE);
 
-  /// What it says about the bridge, for messages.
+  /// The state of the bridge, for messages.
   public String text() {
     String room = isFull ? "is full" : "has room";
     return unreachable.names().isEmpty()

@@ -38,7 +38,7 @@ public final class BrokerTunnel extends Tunnel {
 
     /// The bridge has sent another [#notice] or [#fleetNotice].
     ///
-    /// @param text what it says about the bridge
+    /// @param text the state of the bridge, in words
     void onNotice(String text);
 
     /// The bridge stops. The session gets no further connections.

@@ -29,7 +29,7 @@ public final class DeniedException extends IOException {
     return of(name, reason, "");
   }
 
-  /// @param detail what the bridge says in place of the reason's text. The broker does not get it.
+  /// @param detail replaces the reason's text at the bridge. The broker does not get it.
   public static DeniedException of(String name, DenyReason reason, String detail) {
     return new DeniedException("broker " + name, name, reason, detail);
   }

@@ -35,7 +35,7 @@ public record FleetNotice(long spreadMs, boolean forbidsSpare) {
     return Math.max(Timeouts.RESUME_MS, spreadMs);
   }
 
-  /// What it says about the bridge, for messages.
+  /// The state of the bridge, for messages.
   public String text() {
     return "spreads dials that can wait over %d s, and has %s for a second tunnel"
         .formatted(spreadMs / 1_000, forbidsSpare ? "no room" : "room");

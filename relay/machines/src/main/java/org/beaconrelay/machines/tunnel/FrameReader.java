@@ -18,7 +18,7 @@ public final class FrameReader {
 
   /// The callbacks that get the decoded frames.
   public interface Sink {
-    /// @param payload of at most 4096 bytes, valid during the call. That of DATA has only the
+    /// @param payload of at most 4096 bytes, valid during the call. For DATA, it has only the
     ///   fields in front of the bytes; [#onData] follows. Any other can be too short: see
     ///   [FrameReader#requireFields].
     void onFrame(TunnelFrame type, int number, ByteBuf payload) throws IOException;

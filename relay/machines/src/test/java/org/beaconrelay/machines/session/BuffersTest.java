@@ -15,7 +15,7 @@ import org.beaconrelay.machines.ManualLoop;
 import org.beaconrelay.machines.NoEvents;
 import org.junit.jupiter.api.Test;
 
-/// What connections keep, and what happens if there is no memory for it.
+/// The data that connections buffer, also if there is no memory for it.
 final class BuffersTest {
   private static final int MIB = 1 << 20;
   private static final int HEADROOM = 16;

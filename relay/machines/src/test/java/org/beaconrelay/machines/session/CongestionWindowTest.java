@@ -51,7 +51,7 @@ final class CongestionWindowTest {
     }
   }
 
-  /// What it may send at once, without an answer.
+  /// The bytes that it may send at once, without an answer.
   private int burstBytes() {
     int bytes = 0;
     for (; limit.nextTurnBytes() > 0; bytes += KIB) {

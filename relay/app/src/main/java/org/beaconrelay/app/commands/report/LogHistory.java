@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The processes that have written one log, and the times that they do not cover.
 ///
-/// Totals have the bytes of the links that their process has accepted. The other links are
-/// *uncounted*: those of an earlier release, and those after the last totals before a kill.
+/// Totals have the bytes of the links that their process has accepted. A link is *uncounted* if an
+/// earlier release has served it, or if it came after the last totals before a kill.
 final class LogHistory {
   /// A restart or a reboot. In a longer pause, a relay may have run without this log.
   private static final long MAX_PAUSE_MS = Duration.ofHours(1).toMillis();

@@ -177,7 +177,7 @@ public final class ReportCommand implements Subcommand {
     return days > MAX_DAYS ? "a report covers at most %d days".formatted(MAX_DAYS) : null;
   }
 
-  /// @return what is wrong with the file, or null
+  /// @return the problem of the file; null if it has none
   private static @Nullable String read(
       LogReader reader, String file, TransparencyReport report, Terminal terminal) {
     List<Part> parts = new ArrayList<>();

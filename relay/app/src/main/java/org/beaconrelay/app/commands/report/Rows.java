@@ -22,7 +22,7 @@ record Rows(Supplier<Stream<Map<String, @Nullable Object>>> rows) {
   /// The column with text from users.
   static final String TEAM = "team";
 
-  /// What a spreadsheet can take for a formula, a number, a truth value or a date.
+  /// Text that a spreadsheet can take for a formula, a number, a truth value or a date.
   private static final Pattern NO_PLAIN_TEXT =
       Pattern.compile(
           "(?is)\\P{L}.*|true|false|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|nov(ember)?|dec(ember)?)[-/.,"
