@@ -16,11 +16,12 @@ import pathlib
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 from collections.abc import Sequence
 
-from lib.endings import PATIENCE_S, Service, half_close, require, transfer, wait_until
+from lib.endings import PATIENCE_S, End, Service, half_close, require, transfer, wait_until
 from lib.processes import PERF, Part, build
 from lib.site import THIS_CHECKOUT, Site
 from lib.usage import Paragraphs
@@ -113,31 +114,43 @@ def check_take_over(release: Sequence[str], site: Site, service: Service) -> Non
 
 
 def check_names(release: Sequence[str], site: Site, service: Service) -> None:
-    """Upgrades a bridge with one named service, and then an invited broker whose listener lacks that name."""
+    """A listener without a name gets the default service, and never the named one that is left."""
+    versions = release, THIS_CHECKOUT
 
-    def upgrade(role: str, parts: list[Part], arguments: Sequence[str]) -> None:
-        old = parts[-1]
-        with service.connect(address) as (caller, served):
-            parts.append(Part(site.folder, f"new-{role}", *arguments, launcher=as_unit(site, role, THIS_CHECKOUT)))
-            transfer(caller, served)
-            half_close(caller, served)
-        await_end(old)
-        service.check(address)
+    def add_bridge(launcher: Sequence[str]) -> Part:
+        return site.add_bridge("--service", f"{default.address},vault={service.address}", launcher=launcher)
 
-    site.add_relay(launcher=release)
-    bridge = site.add_bridge("--service", f"vault={service.address}", launcher=as_unit(site, "bridge", release))
-    invitation = site.run("invite", "app", "--services=vault", *site.bridge_identity, launcher=release).strip()
-    broker = site.add_broker(invitation=invitation, launcher=as_unit(site, "broker", release))
-    address = site.address(broker)
-    upgrade("bridge", site.bridges, bridge.arguments)
-    require(any("broker app has a --listen without a name" in line for line in site.bridges[-1].said()),
-            "the bridge does not name the broker")  # fmt: skip
+    def change(services: str, launcher: Sequence[str]) -> None:
+        site.run("change", *(broker.name for broker in site.brokers), f"--services={services}", f"--wait={PATIENCE_S}s",
+                 *site.bridge_identity, launcher=launcher)  # fmt: skip
 
-    refused = subprocess.run([*as_unit(site, "broker", THIS_CHECKOUT), *broker.arguments], cwd=site.folder,
-                             capture_output=True, text=True, timeout=2 * PATIENCE_S)  # fmt: skip
-    require(refused.returncode != 0 and "Write --listen ADDRESS=vault" in refused.stderr, refused.stderr)
-    service.check(address)
-    upgrade("broker", site.brokers, [re.sub("^--listen=.*", r"\g<0>=vault", word) for word in broker.arguments])
+    def check_listeners(has_default: bool) -> None:
+        for broker in site.brokers:
+            service.check(site.address(broker, "vault"))
+            if has_default:
+                default.check(site.address(broker))
+            else:
+                with socket.create_connection(site.address(broker), PATIENCE_S) as calling:
+                    End("caller without a name", calling).expect("a reset")
+
+    with Service() as default:
+        site.add_relay(launcher=release)
+        add_bridge(release)
+        for launcher in versions:
+            site.add_broker("--wait-timeout=15s", services=("", "vault"), launcher=launcher)
+        check_listeners(has_default=True)
+        # After this change, a bridge of 0.8.0 would answer an empty name with vault.
+        change("vault", THIS_CHECKOUT)
+        for launcher in THIS_CHECKOUT, release:
+            old = site.bridges[-1]
+            check_listeners(has_default=False)
+            add_bridge(launcher)
+            check_listeners(has_default=False)
+            old.end(signal.SIGTERM)
+        add_bridge(THIS_CHECKOUT)
+        site.bridges[-2].end(signal.SIGTERM)
+        change("all", release)
+        check_listeners(has_default=True)
 
 
 def main() -> None:

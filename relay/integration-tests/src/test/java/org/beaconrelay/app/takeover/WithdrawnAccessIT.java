@@ -129,7 +129,6 @@ final class WithdrawnAccessIT extends TakeOverFixture {
     }
   }
 
-  /// `perf/compatibility names` begins with a broker of the last release.
   @Test
   @Tag("system")
   void aBrokerThatLacksTheNameOfItsServiceReplacesNone() throws Exception {
