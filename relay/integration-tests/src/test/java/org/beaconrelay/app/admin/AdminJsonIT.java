@@ -37,10 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The admin port still has each field that 0.7.0 has, with its type and in its order.
+/// The admin port still has each field that 0.8.0 has, with its type and in its order.
 ///
-/// `answers-0.7.0.json` has answers of that release, with the first element of each list. The
-/// element of `earlier_processes` was added from its source code.
+/// `answers-0.8.0.json` has answers of that release, with one element of each list.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class AdminJsonIT {
   private static final int PATIENCE_MS = (int) Duration.ofMinutes(1).toMillis();
@@ -54,7 +53,7 @@ final class AdminJsonIT {
   @TempDir private Path folder;
 
   private static JsonNode released() throws IOException {
-    try (InputStream in = AdminJsonIT.class.getResourceAsStream("answers-0.7.0.json")) {
+    try (InputStream in = AdminJsonIT.class.getResourceAsStream("answers-0.8.0.json")) {
       return JSON.readTree(in);
     }
   }
