@@ -244,7 +244,7 @@ final class CheckBridgesIT extends ClosesParts {
     RawPeer other =
         keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION));
     other.greet();
-    other.send(RawPeer.open(1, 0));
+    other.send(RawPeer.frame(RawPeer.OPEN, 1, 1, 0L, 0L, 1, (byte) 0, new byte[] {1, 'a', 0}));
     Patience.until(WAIT, "the bridge is full", () -> bridge.status().connections().open() == 1);
     bridge(tcp("a", up));
 

@@ -120,7 +120,7 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
     return RawTunnel.frame(type, payload.readableBytes(), number, ByteBufUtil.getBytes(payload));
   }
 
-  /// The first OPEN of a connection to the only service.
+  /// The first OPEN of a connection to the default service.
   public static byte[] open(int number, long limit) {
     return frame(OPEN, number, 1, 0L, limit, 1, (byte) 0, new byte[2]);
   }

@@ -16,6 +16,7 @@ import org.beaconrelay.machines.bridge.TunnelPeer;
 import org.beaconrelay.machines.session.LocalSocket;
 import org.beaconrelay.machines.tunnel.DeniedException;
 import org.beaconrelay.machines.tunnel.OpenRequest;
+import org.beaconrelay.machines.tunnel.ServiceOffer;
 
 /// Creates an [AccessEvent] for each decision of a bridge, and for the end of each connection.
 ///
@@ -61,10 +62,14 @@ final class AccessEvents implements AccessListener {
 
   @Override
   public void onRefused(TunnelPeer peer, String service, OpenRequest request, Refusal reason) {
+    // The log has an empty name for a listener without one, whatever the broker has sent for it.
+    boolean isUnnamed =
+        request.service().equals(ServiceOffer.NO_DEFAULT) && !service.equals(request.service());
+    String asked = isUnnamed ? "" : request.service();
     add(
         peer.name(),
         certificateOf(peer),
-        new AccessEvent.Refused(request.service(), request.caller(), Enums.word(reason)));
+        new AccessEvent.Refused(asked, request.caller(), Enums.word(reason)));
   }
 
   @Override
