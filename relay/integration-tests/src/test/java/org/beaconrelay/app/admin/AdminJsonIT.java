@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +27,11 @@ import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.app.fixtures.Replicas;
+import org.beaconrelay.base.pki.CertificateFile;
 import org.beaconrelay.base.text.JsonRecords;
 import org.beaconrelay.base.text.JsonText;
 import org.beaconrelay.base.text.JsonValue;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,7 +112,10 @@ final class AdminJsonIT {
   @Tag("slow")
   void runningProcessesHaveEachField() throws Exception {
     EndpointFiles files = EndpointFiles.make(folder);
-    try (RelayJar relay = RelayJar.readyWithTls(folder, "--admin", "127.0.0.1:0");
+    InfoHash team = InfoHash.of(CertificateFile.readChain(folder.resolve("ca.pem")).getFirst());
+    Path teams = Files.writeString(folder.resolve("teams"), team.toHex() + " name=shop\n");
+    try (RelayJar relay =
+            RelayJar.readyWithTls(folder, "--admin", "127.0.0.1:0", "--allow-hash-file=" + teams);
         ServerSocket service = new ServerSocket(0, 50, LOOPBACK);
         BeaconProcess bridge =
             start(relay, files, "bridge", "--service=127.0.0.1:" + service.getLocalPort());
