@@ -40,7 +40,7 @@ final class ArchitectureTest {
   private static final List<String> FOR_ALL =
       List.of("java..", "javax.crypto..", "javax.net.ssl..", "javax.security..", "org.jspecify..");
 
-  /// What all packages of a module may use.
+  /// The packages that all packages of a module may use.
   private static final Map<String, List<String>> MODULES =
       table(
           """
@@ -49,7 +49,8 @@ final class ArchitectureTest {
           app: base.. protocol app.terminal picocli
           """);
 
-  /// What else each package may use. Two dots at the end include the packages below.
+  /// The further packages that each package may use. Two dots at the end include the packages
+  /// below.
   private static final Map<String, List<String>> PACKAGES =
       table(
           """

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What holds for all pages.
+/// The rules for all pages.
 final class ManualTest {
   private final Manual manual = new Manual(Release.PROJECT);
 

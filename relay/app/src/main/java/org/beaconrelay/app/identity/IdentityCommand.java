@@ -93,7 +93,7 @@ public abstract class IdentityCommand implements Subcommand {
     return runOn(folder, () -> open(folder, terminal), terminal);
   }
 
-  /// @param place what messages call the identity
+  /// @param place the name of the identity in messages
   private int runOn(Object place, Opener opener, Terminal terminal) {
     BridgeIdentity identity;
     try {
@@ -136,7 +136,7 @@ public abstract class IdentityCommand implements Subcommand {
     return false;
   }
 
-  /// What to add to the message if the identity cannot be read.
+  /// The advice to add to the message if the identity cannot be read.
   protected String consequence() {
     return "";
   }

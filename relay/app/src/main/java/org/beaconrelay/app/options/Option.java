@@ -55,7 +55,7 @@ public record Option<T>(
     return VARIABLE_PREFIX + key.replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
-  /// What is written on the command line: `--max-wait TIME`.
+  /// The flag with its value: `--max-wait TIME`.
   public String usage() {
     return (flag() + " " + type.label()).strip();
   }

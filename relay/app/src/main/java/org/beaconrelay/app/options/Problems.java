@@ -26,7 +26,7 @@ public final class Problems {
   /// Adds a bad value.
   ///
   /// @param place where the value was given
-  /// @param advice what is wrong, and what to do
+  /// @param advice the fault and its remedy
   public void add(String place, String advice) {
     add(-1, place, advice, ExitCode.CONFIGURATION);
   }

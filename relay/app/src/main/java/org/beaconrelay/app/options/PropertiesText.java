@@ -16,11 +16,11 @@ public final class PropertiesText {
   /// A line with a value.
   ///
   /// @param line its number, from 1
-  /// @param comment what follows the value, with its `#`; empty if nothing does
+  /// @param comment the text behind the value, with its `#`; empty if nothing does
   /// @param hasOddEscape whether a backslash may have been meant as itself, but starts an escape
   public record Entry(int line, String key, String value, String comment, boolean hasOddEscape) {}
 
-  /// What [java.util.Properties#store] writes with a backslash, and quotes.
+  /// The characters that [java.util.Properties#store] writes with a backslash, and quotes.
   private static final String USUALLY_ESCAPED = "\\ :=#!\"'";
 
   private static final Pattern CODE_UNIT = Pattern.compile("[0-9A-Fa-f]{4}");
@@ -112,7 +112,7 @@ public final class PropertiesText {
     return value.toString();
   }
 
-  /// @param value what is in front of it
+  /// @param value the text in front of it
   private boolean isComment(StringBuilder value) {
     return peek() == '#' && at != endOfEscape && isBlank(text.charAt(at - 1)) && !isInQuotes(value);
   }

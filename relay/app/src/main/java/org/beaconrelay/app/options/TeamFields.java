@@ -26,7 +26,7 @@ public record TeamFields(
 
   private static final String WORD_END = "(?![^\\s\\h\\p{Cf}])";
 
-  /// What follows the key of a field. The value is in the group `quoted` or `word`.
+  /// The text behind the key of a field. The value is in the group `quoted` or `word`.
   public static final String VALUE =
       "%s=%1$s(?:(?<quote>[\"'])(?<quoted>.*?)\\k<quote>%s|(?<word>(?!#)[^\\s\\h\\p{Cf}]*+|))"
           .formatted(BLANKS, WORD_END);
@@ -49,7 +49,7 @@ public record TeamFields(
 
   private static final Pattern HEX_DIGITS = Pattern.compile("(?:\\p{XDigit}[: ]?){16}");
 
-  /// What status and metrics call the bridge CAs without a name.
+  /// The name in status and metrics for all bridge CAs without a name.
   private static final Pattern RESERVED = Pattern.compile("other|ca-[0-9a-f]{10}");
 
   /// The traces of a wrong quote or separator.

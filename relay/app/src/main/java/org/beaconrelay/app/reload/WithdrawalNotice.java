@@ -11,7 +11,7 @@ public final class WithdrawalNotice {
 
   /// Logs nothing if the count is zero.
   ///
-  /// @param noun what is counted, in the singular
+  /// @param noun the noun for the count, in the singular
   /// @param delay the time until they are reset; [Duration#ZERO] for never
   public static void log(long count, String noun, Duration delay, Terminal terminal) {
     if (count > 0) {

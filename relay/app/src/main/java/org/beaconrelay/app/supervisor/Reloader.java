@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any. **Owns:** a thread, `beacon-files`.
 public final class Reloader {
-  /// What a service does on SIGHUP after it has read its files.
+  /// A task that a service runs on SIGHUP, after it has read its files.
   public interface Task {
     /// Blocks for a limited time.
     ///
-    /// @return what has failed, in words that anyone may read; empty on success
+    /// @return the failure, in words that anyone may read; empty on success
     String run() throws InterruptedException;
   }
 
@@ -43,7 +43,7 @@ public final class Reloader {
     /// Applies all of the file. Blocks for a limited time.
     ///
     /// @param gate runs the commit and returns true, unless the options must not change now
-    /// @return what has failed after the commit, in words that anyone may read
+    /// @return the failures after the commit, in words that anyone may read
     /// @throws BadValueException if nothing has changed; its advice is public
     List<String> apply(Predicate<Runnable> gate) throws BadValueException;
 

@@ -183,7 +183,7 @@ final class EarlierProcesses {
   /// Stops the processes that give access which this one does not, and the oldest beyond the limit.
   ///
   /// @param current see [TakeOverListener.Service#grants]
-  /// @return those that it could not stop. The next call tries again.
+  /// @return the processes that it could not stop. The next call tries again.
   synchronized List<Long> endUnwanted(Supplier<Optional<Grants>> current, Terminal terminal) {
     Optional<Grants> own = current.get().map(GrantsFile::format).map(GrantsFile::parse);
     List<Long> kept = new ArrayList<>();

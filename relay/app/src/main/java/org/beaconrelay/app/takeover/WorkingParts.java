@@ -36,7 +36,7 @@ public final class WorkingParts {
         .collect(Collectors.toMap(Map.Entry::getKey, part -> part.getValue().isEmpty()));
   }
 
-  /// What is wrong with each part; empty if it works.
+  /// The fault of each part; empty if it works.
   private static Map<String, String> faults(EndpointStatus status) {
     Map<String, String> faults = new LinkedHashMap<>();
     faults.put(RELAY, status.hasRelay() ? "" : status.fault());

@@ -9,7 +9,7 @@ public final class BadValueException extends Exception {
 
   private final String adviceWithoutParts;
 
-  /// @param advice what is wrong and what to write instead
+  /// @param advice the fault, and a correct form
   public BadValueException(String advice) {
     this(advice, advice);
   }
@@ -21,7 +21,7 @@ public final class BadValueException extends Exception {
     this.adviceWithoutParts = adviceWithoutParts;
   }
 
-  /// @param fault what follows the quoted part, such as `is not a name`
+  /// @param fault the text behind the quoted part, such as `is not a name`
   static BadValueException inPart(String part, String fault) {
     return new BadValueException(
         Quoted.withoutPassword(part) + " " + fault, "a part of it " + fault);

@@ -40,7 +40,7 @@ final class MessagesDocTest {
           // Reloads and take-overs.
           new DeadEnd(
               "FileWatch", "ConfigReload", "ConfigFile", "BrokerReload", "RelayReload", "HashList"),
-          new DeadEnd("Change", "ListenerChange", "EndpointProcess", "BridgeConfig"),
+          new DeadEnd("Change", "ListenerChange", "EndpointProcess", "BridgeStarter"),
           new DeadEnd("BrokerReload", "ListenerChange"),
           new DeadEnd("TakeOver", "TakeOver"),
           // The kernel's reason, behind the fixed words of a method that is also named `warn`.

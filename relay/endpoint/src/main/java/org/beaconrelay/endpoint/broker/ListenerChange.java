@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one.
 final class ListenerChange {
-  /// What a take-over knows of the other process.
+  /// The sockets of the other process in a take-over.
   ///
   /// @param files see [CallerListener#fileId]
   /// @param givenUp the addresses at which only that process listens

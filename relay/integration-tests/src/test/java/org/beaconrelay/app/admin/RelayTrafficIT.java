@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the admin port of a relay shows about bridge CAs.
+/// The traffic of bridge CAs at the admin port of a relay.
 @Timeout(120)
 @Tag("slow")
 final class RelayTrafficIT {

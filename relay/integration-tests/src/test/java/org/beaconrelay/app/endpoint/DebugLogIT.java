@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `--log-level debug` tells the operator of a bridge or broker.
+/// The lines of `--log-level debug` at a bridge or broker.
 @Tag("system")
 final class DebugLogIT {
   private static final String DEBUG = "--log-level=debug";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the Java library has besides its classes.
+/// The files of the Java library besides its classes.
 final class LibraryJarsIT {
   @TempDir private Path folder;
 

@@ -10,7 +10,7 @@ import org.beaconrelay.app.fixtures.Programs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.ProcessFigures;
 
-/// What a process holds at one time.
+/// The resources that a process holds at one time.
 ///
 /// @param heapKib after a full collection
 record Footprint(int descriptors, long threads, long heapKib, long residentKib) {
@@ -52,7 +52,7 @@ record Footprint(int descriptors, long threads, long heapKib, long residentKib) 
 
   /// Waits until the process holds no more than this.
   ///
-  /// @return what it holds then
+  /// @return its resources at that time
   Footprint assertNoGrowth(ProcessFigures process, Path folder) throws Exception {
     Patience.until(
         PATIENCE,

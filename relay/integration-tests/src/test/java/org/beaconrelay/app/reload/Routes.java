@@ -6,7 +6,7 @@ import java.util.Set;
 
 /// The files of bridge and broker at one time, and where they lead a caller.
 record Routes(ConfigLines bridge, ConfigLines broker) {
-  /// What a caller reaches.
+  /// The service that a caller reaches.
   ///
   /// @param proxy as `--send-proxy` names the header
   record Target(String address, String proxy) {

@@ -32,7 +32,8 @@ import picocli.CommandLine.Model.OptionSpec;
 final class SecretSweep {
   private static final int PART_LENGTH = 8;
 
-  /// What lets a command get as far as using an option, but keeps it from running for long.
+  /// The arguments that let a command get as far as using an option, but keep it from running for
+  /// long.
   private static final Map<String, String> VALID =
       Map.ofEntries(
           Map.entry("relay", "--check-config --tls-cert=bridge.pem --tls-key=bridge.key"),

@@ -63,7 +63,7 @@ final class TroubleshootingIT {
 
   private static List<String> checkOptions = List.of();
 
-  /// Those that a fault has opened, and its repair closes.
+  /// The resources that a fault has opened, and its repair closes.
   private static final List<Closeable> sockets = new ArrayList<>();
 
   interface Step {

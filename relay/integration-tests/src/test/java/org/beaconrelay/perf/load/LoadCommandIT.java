@@ -121,7 +121,8 @@ final class LoadCommandIT {
     return MeasuredRuns.read(result).runs().getLast();
   }
 
-  /// What the library's own tool reads from a log, in ms: p50, p90, p99, p99.9, p99.99 and max.
+  /// The latencies that the library's own tool reads from a log, in ms: p50, p90, p99, p99.9,
+  /// p99.99 and max.
   private static double[] percentilesOf(Path log) throws IOException, InterruptedException {
     Path out = log.resolveSibling("processed");
     Thread processor =

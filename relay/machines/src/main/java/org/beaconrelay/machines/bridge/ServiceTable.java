@@ -52,7 +52,7 @@ public final class ServiceTable<S extends Service> {
     return byName.get(name);
   }
 
-  /// What a broker without limits can ask for.
+  /// The services that a broker without limits can ask for.
   ServiceOffer offer() {
     return offer;
   }

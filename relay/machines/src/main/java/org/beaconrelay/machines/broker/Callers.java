@@ -65,7 +65,7 @@ final class Callers {
     admitWaiting();
   }
 
-  /// @param services those of the listeners
+  /// @param services the services of the listeners
   void useServices(List<String> services) {
     room.useServices(services);
     admitWaiting();

@@ -90,7 +90,7 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
         .formatted(through, condition, findings.isEmpty() ? " Nothing is degraded." : findings);
   }
 
-  /// @param more what has no line; may be empty
+  /// @param more the findings that have no line; may be empty
   /// @return a sentence after a space; empty if everything was tested
   private String untested(String more) {
     String services = silent(Status.SKIP);

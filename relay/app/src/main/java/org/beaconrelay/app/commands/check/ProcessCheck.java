@@ -49,7 +49,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
         .orElse(null);
   }
 
-  /// @param timeout that of the check
+  /// @param timeout the timeout of the whole check
   Result run(Duration timeout) {
     long patienceNs = Math.min(PATIENCE.toNanos(), timeout.toNanos() / 2);
     long endNs = System.nanoTime() + patienceNs;

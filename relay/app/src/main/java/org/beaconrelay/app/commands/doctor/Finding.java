@@ -2,7 +2,7 @@ package org.beaconrelay.app.commands.doctor;
 
 /// The result of one check of `beacon doctor`.
 ///
-/// @param advice what the value means, and what to change
+/// @param advice the meaning of the value, and the change to make
 public record Finding(Status status, String what, String value, String advice) {
   public enum Status {
     OK("ok", "green"),

@@ -31,7 +31,7 @@ record HashFile(Path path) {
   /// @param fields of each info_hash that is not wrong, from its own lines
   /// @param wrong the info_hashes with a wrong field in a line, or whose team's lines disagree
   /// @param unfinished the info_hash of the last line, if that has no line end
-  /// @param faults what is wrong with those lines
+  /// @param faults the faults of those lines
   /// @param warning about comments that have no effect; empty if there are none
   record Content(
       Map<InfoHash, TeamFields> fields,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// written to be shown. A mistake in a comment only gets a warning, so that it locks nobody out.
 ///
 /// @param commentName null if the line has a field `name`
-/// @param fault what is wrong with a field, or null. A line with a fault has no fields
+/// @param fault the fault of a field, or null. A line with a fault has no fields
 record HashLine(
     int number,
     InfoHash hash,

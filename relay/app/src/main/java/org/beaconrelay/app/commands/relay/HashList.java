@@ -137,7 +137,7 @@ final class HashList implements AllowedHashes {
     onRemovalLogged = listener;
   }
 
-  /// What has no effect in the file, or empty. The list itself reports only later warnings.
+  /// The warning of fields without effect, or empty. The list itself reports only later warnings.
   synchronized String warning() {
     return warning;
   }
