@@ -46,7 +46,10 @@ final class MessagesDocTest {
           // The kernel's reason, behind the fixed words of a method that is also named `warn`.
           new DeadEnd("TakeOverListener"),
           new DeadEnd("TakeOverListener"),
+          // It collects the texts of its own method `warn`, whose callers are followed.
+          new DeadEnd("Findings"),
           // Wrong options or files, and failed starts. They name their own remedy.
+          new DeadEnd("Main"),
           new DeadEnd("Main"),
           new DeadEnd("ServiceCommand"),
           new DeadEnd("ConfigReload"),

@@ -100,7 +100,7 @@ public final class TransferFuzz {
       return piece.length;
     }
 
-    /// The length in the latest header. The service reads no byte beyond a request.
+    /// The rate in the latest header. The service reads no byte beyond a request.
     private long lastRate() {
       int header = 0;
       while (header + Transfer.HEADER_BYTES + sent.getInt(header + 20) < sent.position()) {
