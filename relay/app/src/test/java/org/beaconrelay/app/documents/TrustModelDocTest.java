@@ -42,7 +42,7 @@ final class TrustModelDocTest {
     List<String> expected =
         Stream.concat(
                 Stream.of(
-                    "| data | why it is visible | kept by default | can be logged on your choice |"
+                    "| data | why it is visible | kept by default | logged if you enable it |"
                         + " fields |",
                     "|---|---|---|---|---|"),
                 Arrays.stream(VisibleData.values()).map(TrustModelDocTest::row))

@@ -502,7 +502,7 @@ final class AdminIT {
       assertThat(disclose(relay, "--explain").out())
           .contains("in memory | only the network (IPv4 /24, IPv6 /48) | `source` `destination` |")
           .contains("pairing | while a link is open, in memory | no | `role` `info_hash` |")
-          .contains("These name no team.", "No record gets older than 30d.")
+          .contains("The totals name no team.", "No record gets older than 30d.")
           .contains("This relay runs with `data-path copy`")
           .contains("none: links are plain TCP");
     }

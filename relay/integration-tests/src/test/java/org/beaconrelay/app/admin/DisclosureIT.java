@@ -212,7 +212,7 @@ final class DisclosureIT {
               + " refused_links=0 to_broker_bytes=402 to_bridge_bytes=401\n");
 
       assertThat(disclose(relay, "--explain"))
-          .contains("Its info_hashes: 3. Its named teams: 1.")
+          .contains("Listed info_hashes: 3. Named teams: 1.")
           .contains("| the list of --allow-hash-file, which maps each info_hash to the name")
           .doesNotContain(named.toHex(), "Nord");
 

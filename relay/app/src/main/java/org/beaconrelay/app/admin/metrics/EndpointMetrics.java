@@ -27,7 +27,7 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_relays",
               "relay, state",
-              "Addresses of each relay, by the result of the latest attempt.",
+              "Number of the relay's addresses, by the result of the latest attempt to connect.",
               EndpointMetrics::relays),
           gauge(
               "beacon_endpoint_service_reachable",
@@ -54,11 +54,11 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_service_bridges",
               "service",
-              "Broker: bridges through which new callers can reach the service.",
+              "Broker: number of bridges through which new callers can reach the service.",
               EndpointMetrics::serviceBridges),
           counter(
               "beacon_endpoint_outages_total",
-              "Logged losses of a relay, the bridge or a service.",
+              "How often the log has reported a relay, the bridge or a service as lost.",
               EndpointStatus::outages),
           gauge(
               "beacon_endpoint_waiting_links",
@@ -72,7 +72,7 @@ public final class EndpointMetrics {
               EndpointMetrics::relayTunnels),
           gauge(
               "beacon_endpoint_sessions",
-              "Sessions, whose connections share tunnels.",
+              "Open sessions. The connections of one session share tunnels.",
               status -> status.sessions().open()),
           counter(
               "beacon_endpoint_connection_moves_total",
@@ -80,7 +80,7 @@ public final class EndpointMetrics {
               status -> status.sessions().moves()),
           gauge(
               "beacon_endpoint_longest_pause_seconds",
-              "Longest pause of a connection between two tunnels, since the start.",
+              "Longest pause of a connection that moved to another tunnel, since the start.",
               status -> status.sessions().longestPauseMs() / 1_000.0),
           gauge(
               "beacon_endpoint_connections",
@@ -93,7 +93,7 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_service_connections_limit",
               "service",
-              "Bridge: a service's own limit.",
+              "Bridge: the service's limit from --max-connections NAME=N.",
               status ->
                   status.connections().serviceLimits().entrySet().stream()
                       .sorted(Map.Entry.comparingByKey())
@@ -122,26 +122,26 @@ public final class EndpointMetrics {
                       .map(count -> new Sample(count.getValue(), word(count.getKey())))),
           gauge(
               "beacon_endpoint_buffer_bytes",
-              "Memory for data that no peer has confirmed or no socket has taken, including"
-                  + " enlarged kernel buffers.",
+              "Memory for data that waits for a socket or for the peer's acknowledgement. It"
+                  + " includes the growth of the kernel's socket buffers.",
               status -> status.sessions().bufferBytes()),
           gauge(
               "beacon_endpoint_buffer_limit_bytes",
-              "Budget for data: two thirds of --buffer-memory.",
+              "Budget for beacon_endpoint_buffer_bytes: two thirds of --buffer-memory.",
               status -> status.sessions().bufferLimitBytes()),
           counter(
               "beacon_endpoint_buffer_drops_total",
-              "Drops of data for lack of memory. The peer resends it.",
+              "How often data was dropped for lack of memory. The peer sends the data again.",
               status -> status.sessions().drops()),
           counter(
               "beacon_endpoint_credit_wait_seconds_total",
-              "Time that connections waited to send, for a slow reader or for memory.",
+              "Time that connections could not send, because of a slow reader or low memory.",
               status -> status.sessions().creditWaitMs() / 1_000.0),
           gauge(
               "beacon_endpoint_round_trip_seconds",
               "relay, tunnel",
-              "Latest round trip, including queues. A bridge shows the 16 oldest tunnels of each"
-                  + " address.",
+              "Latest round-trip time of a tunnel, including queues. A bridge shows the 16 oldest"
+                  + " tunnels of each relay address.",
               EndpointMetrics::roundTrips),
           counter(
               "beacon_endpoint_problems_total",
@@ -149,11 +149,11 @@ public final class EndpointMetrics {
               EndpointStatus::problems),
           gauge(
               "beacon_endpoint_certificate_expiry_timestamp_seconds",
-              "Unix time when the certificate or the bridge CA expires.",
+              "Unix time when the certificate or the bridge CA expires, whichever is first.",
               status -> status.certificateExpires().getEpochSecond()),
           gauge(
               "beacon_endpoint_certificate_lifetime_seconds",
-              "That certificate's whole lifetime.",
+              "Total lifetime of the certificate or the bridge CA, whichever expires first.",
               status -> Validity.lifetime(status.expiring()).toSeconds()));
 
   private EndpointMetrics() {}

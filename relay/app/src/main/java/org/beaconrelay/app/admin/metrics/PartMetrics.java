@@ -35,7 +35,7 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           gauge(
               "beacon_bridge_broker_list_max_age_seconds",
               "",
-              "--store-max-age: from that age on, the bridge serves no broker.",
+              "Value of --store-max-age. A bridge whose list is this old serves no broker.",
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .filter(list -> list.maxAge().isPositive())
@@ -50,18 +50,18 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           counter(
               "beacon_bridge_access_log_lost_total",
               "",
-              "With --access-log: lines that were unwritable, or beyond a broker's share.",
+              "With --access-log: lines lost to a write error, or omitted at a broker's limit.",
               parts -> Stream.ofNullable(parts.log).map(log -> new Sample(log.dropped()))),
           gauge(
               "beacon_endpoint_invitation_expiry_timestamp_seconds",
               "broker",
-              "Unix time when a reusable invitation in use ends. Only a bridge names the broker,"
-                  + " and shows the 100 most urgent.",
+              "Unix time when a reusable invitation expires. A bridge shows the 100 most urgent"
+                  + " invitations in use. At a broker, the label is empty.",
               parts -> parts.invitations(invitation -> invitation.end().getEpochSecond())),
           gauge(
               "beacon_endpoint_invitation_lifetime_seconds",
               "broker",
-              "That invitation's whole lifetime.",
+              "Total lifetime of a reusable invitation, from its creation to its expiry.",
               parts -> parts.invitations(invitation -> invitation.lifetime().toSeconds())));
 
   private Stream<Sample> invitations(ToLongFunction<InvitationEnd> value) {

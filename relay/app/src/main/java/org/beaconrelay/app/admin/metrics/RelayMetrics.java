@@ -47,7 +47,7 @@ public record RelayMetrics(
               now -> Sample.each(LinkRefusal.values(), limit -> now.relay.count(limit.counter()))),
           count(
               "beacon_untold_links_total",
-              "Links that a limit closed without REJECTED, to save a TLS handshake.",
+              "Links that a limit reset without a reject code, to save a TLS handshake.",
               Counter.CLOSED_UNTOLD),
           count(
               "beacon_delayed_links_total",
@@ -74,7 +74,7 @@ public record RelayMetrics(
               now -> now.facts.settings().limits().maxLinks()),
           gauge(
               "beacon_busiest_source_links",
-              "Most open links of one source, without paired bridge links.",
+              "Open links of the source with the most links. Paired bridge links do not count.",
               now -> now.relay.mostLinksOfOneSource()),
           gauge(
               "beacon_source_links_limit",
@@ -88,7 +88,7 @@ public record RelayMetrics(
           counter(
               "beacon_bytes_total",
               "direction",
-              "Delivered bytes: accepted by the kernel for sending.",
+              "Delivered bytes. A byte counts when the kernel has accepted it for sending.",
               now ->
                   Stream.of(
                       new Sample(now.relay.count(Counter.BYTES_TO_BRIDGE), "to_bridge"),
@@ -96,14 +96,14 @@ public record RelayMetrics(
           gauge(
               "beacon_ca_pairs",
               "ca, name",
-              "Open pairs of the %d busiest bridge CAs, and of the rest as other. ca is a pseudonym, and name is the same unless --allow-hash-file gives one."
+              "Open pairs of the %d busiest bridge CAs. All further CAs count as 'other'. The label ca is a pseudonym. The label name is the team's name, or else the pseudonym."
                   .formatted(BridgeCas.LISTED_CAS),
               now ->
                   now.cas().map(ca -> new Sample(ca.rates().pairs(), ca.pseudonym(), ca.title()))),
           gauge(
               "beacon_ca_bytes_per_second",
               "ca, name, direction",
-              "Their byte rate in the last 2 to 4 s.",
+              "Byte rate of the bridge CAs in beacon_ca_pairs, over the last 2 to 4 s.",
               now -> now.cas().flatMap(RelayMetrics::rates)),
           counter(
               "beacon_spliced_bytes_total",
@@ -118,7 +118,10 @@ public record RelayMetrics(
               "beacon_copied_bytes_total",
               "Bytes copied through this process, with --data-path copy.",
               Counter.BYTES_COPIED),
-          gauge("beacon_pipes", "Open pipes, leased or not.", now -> now.census.held().pipes()),
+          gauge(
+              "beacon_pipes",
+              "Open pipes, whether they hold bytes or not.",
+              now -> now.census.held().pipes()),
           gauge(
               "beacon_pipes_leased",
               "Pipes that hold bytes.",
@@ -129,19 +132,19 @@ public record RelayMetrics(
               now -> now.facts.settings().engine().maxPipes()),
           gauge(
               "beacon_pipe_capacity_bytes",
-              "Capacity that the kernel has granted all pipes.",
+              "Total capacity that the kernel has granted to the pipes.",
               now -> now.census.held().pipeCapacityBytes()),
           gauge(
               "beacon_pipe_budget_bytes",
-              "Limit on all pipes' capacity.",
+              "Limit on the total capacity of the pipes.",
               now -> now.facts.settings().engine().pipeBudgetBytes()),
           count(
               "beacon_pipe_waits_total",
-              "Waits of pairs for a free pipe, in either direction.",
+              "How often a direction of a pair has waited for a free pipe.",
               Counter.PIPE_WAITS),
           count(
               "beacon_rate_waits_total",
-              "Waits of pairs for a byte rate limit, in either direction.",
+              "How often a direction of a pair has waited because of a byte rate limit.",
               Counter.RATE_WAITS),
           count(
               "beacon_accept_pauses_total",
@@ -154,7 +157,7 @@ public record RelayMetrics(
           timing("beacon_wait_seconds", "Time from WAITING to PAIRED.", ShardTiming.WAIT),
           timing(
               "beacon_pairing_seconds",
-              "Time from the second link's complete ANNOUNCE until both were sent PAIRED.",
+              "Time from the complete ANNOUNCE of the second link until both links get PAIRED.",
               ShardTiming.PAIRING),
           timing(
               "beacon_event_loop_delay_seconds",
@@ -189,7 +192,7 @@ public record RelayMetrics(
               now -> 1 + now.facts.members().size()),
           gauge(
               "beacon_replicas_absent",
-              "Replicas of --cluster-peers or --cluster-dns without a connection.",
+              "Replicas in --cluster-peers or --cluster-dns that are not connected.",
               now -> now.facts.absentMembers().size()),
           gauge(
               "beacon_replicas_enabled",
@@ -237,7 +240,7 @@ public record RelayMetrics(
           gauge(
               "beacon_certificate_lifetime_seconds",
               "",
-              "That certificate's whole lifetime.",
+              "Total lifetime of the relay's certificate.",
               now ->
                   Stream.ofNullable(now.facts.certificate().get())
                       .map(own -> new Sample(Validity.lifetime(own).toSeconds()))),

@@ -19,18 +19,18 @@ public final class TeamMetrics {
           counter(
               "beacon_team_bytes_total",
               "name, direction",
-              "Bytes delivered to this replica's endpoints, so replicas add up.",
+              "Bytes delivered to the team's endpoints at this replica. Sum over all replicas.",
               now -> now.series().stream().flatMap(TeamMetrics::bytes)),
           counter(
               "beacon_team_pairs_opened_total",
               "name",
-              "Opened pairs. One across two replicas counts at both.",
+              "Opened pairs. A pair across two replicas counts at both replicas.",
               byTeam(row -> row.counts().pairsOpened())),
           gauge("beacon_team_pairs", "name", "Open pairs.", byTeam(row -> row.levels().pairs())),
           gauge(
               "beacon_team_links",
               "name, state",
-              "Open links: waiting_bridge, waiting_broker or paired.",
+              "Open links, by state: waiting_bridge, waiting_broker or paired.",
               now -> now.series().stream().flatMap(TeamMetrics::links)),
           counter(
               "beacon_team_limited_links_total",
@@ -40,14 +40,14 @@ public final class TeamMetrics {
           gauge(
               "beacon_team_brokers_without_bridge",
               "name",
-              "Waiting broker links of up to %d teams whose bridge is missing, with or without other series."
+              "Broker links that wait while their team has no bridge. Up to %d teams are named here, even teams that have no other series."
                   .formatted(TeamSeries.MAX_STRANDED),
               now ->
                   now.stranded().entrySet().stream()
                       .map(team -> new Sample(team.getValue(), team.getKey()))),
           gauge(
               "beacon_teams_without_series",
-              "Named teams that count as other.",
+              "Named teams that have no series of their own, and count under the name 'other'.",
               Scrape::teamsWithoutSeries));
 
   private TeamMetrics() {}

@@ -26,18 +26,18 @@ public final class TrafficMetrics {
           counter(
               "beacon_endpoint_service_bytes_total",
               "service, direction",
-              "Bytes of callers and services, also of open connections. Each counts once.",
+              "Bytes between callers and the service, counted as they flow, without resends.",
               traffic ->
                   traffic.services().stream().flatMap(row -> bytes(row.name(), row.counts()))),
           gauge(
               "beacon_endpoint_service_connections",
               "service",
-              "Open connections.",
+              "Open connections to the service.",
               byService(ServiceRow::open)),
           counter(
               "beacon_endpoint_service_connections_opened_total",
               "service",
-              "Connections to the service. A broker also counts refused callers.",
+              "Opened connections to the service. A broker also counts refused callers.",
               byService(row -> row.counts().opened())),
           counter(
               "beacon_endpoint_service_connections_refused_total",
@@ -52,34 +52,34 @@ public final class TrafficMetrics {
           histograms(
               "beacon_endpoint_service_first_byte_seconds",
               "service",
-              "Time from a caller's first byte to the service's first. At a broker, it includes the"
-                  + " path and the wait for a tunnel.",
+              "Time from a caller's first byte to the service's first byte. At a broker, it"
+                  + " includes the network delay and any wait for a tunnel.",
               traffic -> times(traffic, ServiceRow::firstByte)),
           gauge(
               "beacon_endpoint_service_waiting_callers",
               "service",
-              "Callers that wait for that first byte now.",
+              "Callers that are waiting for the service's first byte.",
               byService(row -> row.waits().waiting())),
           gauge(
               "beacon_endpoint_service_oldest_wait_seconds",
               "service",
-              "Longest current wait for a first byte.",
+              "Longest time that a current caller has waited for the service's first byte.",
               byService(row -> row.waits().oldestWaitMs() / 1_000.0)),
           counter(
               "beacon_bridge_broker_bytes_total",
               "broker, direction",
-              "The same bytes by broker.",
+              "Bytes between the broker's callers and all services, counted as they flow.",
               traffic ->
                   traffic.brokers().stream().flatMap(row -> bytes(label(row), row.counts()))),
           gauge(
               "beacon_bridge_broker_connections",
               "broker",
-              "Open connections.",
+              "Open connections of the broker's callers.",
               byBroker(BrokerRow::open)),
           counter(
               "beacon_bridge_broker_connections_opened_total",
               "broker",
-              "Connections to services.",
+              "Connections that the broker's callers have opened to services.",
               byBroker(row -> row.counts().opened())),
           counter(
               "beacon_bridge_broker_connections_refused_total",

@@ -9,8 +9,7 @@ import org.beaconrelay.base.text.Enums;
 public enum HeldData {
   OPTIONS(
       true,
-      "options: allowed and denied networks, limits, timeouts, addresses, names of replicas and"
-          + " files",
+      "options: allowed and denied networks, limits, timeouts, addresses, replica and file names",
       "until a reload or restart changes them"),
   CERTIFICATES(
       true,
@@ -19,7 +18,7 @@ public enum HeldData {
   ALLOWED(
       true,
       "the list of --allow-hash-file, which maps each info_hash to the name and limits of a team",
-      "while a line is in the file, and then until its links are ended"),
+      "while an info_hash is in the file, and then until its links have ended"),
   TEAMS(
       true,
       "name, limits and open links of each named team, and totals of its bytes, pairs and refused"
@@ -28,42 +27,45 @@ public enum HeldData {
   BRIDGE_CAS(
       true,
       "open pairs and byte rates of each bridge CA, under a pseudonym",
-      "until about 5 s after its last pair"),
+      "until about 5 s after the CA's last pair has closed"),
   REPLICAS(
       true,
       "addresses of the other replicas",
-      "while they are connected, or the options name them"),
+      "while a replica is connected, or is named in the options"),
   REPLICA_BRIDGES(
       true,
       "info_hash, tag and waiting time of each bridge link at another replica",
       "while the link waits there"),
   TOTALS(
       false,
-      "counts and times of all links together, as status and metrics show them",
+      "total counts and times of all links, as shown in the status and the metrics",
       "until the process ends"),
-  UNWRITTEN(false, "records of closed links, with a connection log", "until they are written"),
-  PORT_CHECKS(false, "addresses that check the port, with a connection log", "for up to two hours"),
+  UNWRITTEN(false, "with a connection log: records of closed links", "until they are written"),
+  PORT_CHECKS(
+      false,
+      "with a connection log: addresses that connect without an announce, such as health checks",
+      "for up to two hours"),
   FORMER_TEAMS(
       false,
-      "name and totals of a team that has left the list",
-      "until the next request for metrics, and the next totals in a connection log"),
+      "name and totals of a team that was removed from the list",
+      "until the metrics are next read, and a connection log has written its next totals"),
   EARLIER_RULES(
       false,
-      "the networks before a reload, and the text of a changed list with its comments",
+      "allowed and denied networks from before a reload; text and comments of a changed list",
       "until the change has taken effect"),
   UNUSED_LINES(
       false,
       "lines of --config that are overridden or not applied, and wrong lines of the list",
-      "those of the start until the relay stops; others until a later version of the file replaces"
-          + " them"),
+      "lines read at the start: until the relay stops; lines read later: until a newer version of"
+          + " the file replaces them"),
   TURNS(
       false,
-      "info_hash and tags of a bridge CA whose brokers queue, and its share of --byte-rate",
-      "while brokers queue, and until about 2 s after its last pair"),
+      "info_hash and tags of a bridge CA whose brokers wait, and the CA's share of --byte-rate",
+      "while brokers wait, and until about 2 s after the CA's last pair has closed"),
   KEYED_HASHES(
       false,
-      "keyed hashes of source addresses, with their counts, and of verified certificates",
-      "while a link is open; an address for about 2 s longer"),
+      "keyed hashes of verified certificates and of source addresses, and link counts by source",
+      "while a link is open; the hash of an address stays about 2 s longer"),
   KEYS(
       false,
       "the relay's own private keys, the random keys of its hashes, and the tickets of replicas",

@@ -65,7 +65,7 @@ public record TrustModelPage(Relay relay, RelayFacts facts) {
     | --- | --- | --- |
     | bridge CA | the info_hash, which only endpoints know in advance \
     | `beacon info-hash bridge-ca.pem` |
-    | broker certificate | issued by the bridge CA; bridges verify that \
+    | broker certificate | issued by the bridge CA, and verified by bridges \
     | `openssl x509 -noout -fingerprint -sha256 -in broker.pem` |
     | relay listener certificate (%s) | %s | %s |
     | relay binary | `%s` | `beacon version` |
@@ -79,12 +79,12 @@ public record TrustModelPage(Relay relay, RelayFacts facts) {
     | controller | your organisation, which runs this relay |
     | processor | none |
     | personal data | addresses and times of links, and networks in the options. If a team is one \
-    person: its name, limits and totals, and the list, which ties the name to the info_hash of links |
+    person: the team's name, limits and totals, and the list, which maps an info_hash to that name |
     | personal data disclosed to third parties | none |
     | retention | set by you, see above |
     | cross-border transfer | %s |
     | what it could be compelled to produce | the first five rows of the first table for open \
-    links, all of the second table, and the records of the connection log, including those not written yet |
+    links, all of the second table, and the records of the connection log, including queued records |
     """
         .formatted(
             facts.build().version(),
@@ -135,8 +135,8 @@ public record TrustModelPage(Relay relay, RelayFacts facts) {
   private String listText() {
     AllowedHashes hashes = facts.settings().access().allowedHashes();
     return hashes == null
-        ? "This relay has no `--allow-hash-file`, so it knows no team and no name of one."
-        : "This relay has an `--allow-hash-file`. Its info_hashes: %d. Its named teams: %d."
+        ? "This relay has no `--allow-hash-file`, so it knows no teams."
+        : "This relay has an `--allow-hash-file`. Listed info_hashes: %d. Named teams: %d."
             .formatted(hashes.known().listed().size(), relay.eachTeam().count());
   }
 
@@ -196,8 +196,8 @@ public record TrustModelPage(Relay relay, RelayFacts facts) {
         "The connection log has one line per closed link, and the relay's totals of bytes and links"
             + " for each busy minute. "
             + (facts.log().settings().hash().showsNames()
-                ? "These have the name and the bytes of each named team, and so show when it works."
-                : "These name no team.")
+                ? "The totals have each named team's name and bytes, and so show when it works."
+                : "The totals name no team.")
             + " The log is written to `%s`".formatted(facts.log().destination());
     if (!facts.log().removesOldRecords()) {
       return begin + ". The program that reads it decides how long it is kept.";
