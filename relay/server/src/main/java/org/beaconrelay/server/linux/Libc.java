@@ -95,11 +95,7 @@ final class Libc {
 
   /// C: `int pipe2(int fds[2], int flags)`
   int pipe2(MemorySegment fds, int flags) {
-    try {
-      return call(PIPE2, fds.address(), flags, 0);
-    } finally {
-      Reference.reachabilityFence(fds);
-    }
+    return keeping(call(PIPE2, fds.address(), flags, 0), fds);
   }
 
   /// C: `int fcntl(int fd, int cmd, ... int arg)`
@@ -109,11 +105,7 @@ final class Libc {
 
   /// C: `int ioctl(int fd, unsigned long request, ... int* value)`
   int ioctl(int fd, long request, MemorySegment value) {
-    try {
-      return call(IOCTL, fd, request, value.address());
-    } finally {
-      Reference.reachabilityFence(value);
-    }
+    return keeping(call(IOCTL, fd, request, value.address()), value);
   }
 
   /// C: `ssize_t recv(int fd, void*, size_t, int flags)`
@@ -128,11 +120,7 @@ final class Libc {
 
   /// C: `int clock_gettime(clockid_t, struct timespec*)`
   int clockGetTime(int clock, MemorySegment time) {
-    try {
-      return call(CLOCK_GETTIME, clock, time.address(), 0);
-    } finally {
-      Reference.reachabilityFence(time);
-    }
+    return keeping(call(CLOCK_GETTIME, clock, time.address(), 0), time);
   }
 
   /// C: `int shutdown(int fd, int how)`
@@ -147,11 +135,7 @@ final class Libc {
 
   /// C: `int poll(struct pollfd*, nfds_t, int timeout_ms)`
   int poll(MemorySegment pollFds, long count, int timeoutMs) {
-    try {
-      return call(POLL, pollFds.address(), count, timeoutMs);
-    } finally {
-      Reference.reachabilityFence(pollFds);
-    }
+    return keeping(call(POLL, pollFds.address(), count, timeoutMs), pollFds);
   }
 
   /// C: `int timerfd_create(int clockid, int flags)`
@@ -161,11 +145,7 @@ final class Libc {
 
   /// C: `int timerfd_settime(int fd, int flags, const struct itimerspec*, struct itimerspec*)`
   int timerfdSettime(int fd, int flags, MemorySegment time) {
-    try {
-      return call(TIMERFD_SETTIME, fd, flags, time.address(), 0, 0, 0);
-    } finally {
-      Reference.reachabilityFence(time);
-    }
+    return keeping(call(TIMERFD_SETTIME, fd, flags, time.address(), 0, 0, 0), time);
   }
 
   /// C: `int socket(int domain, int type, int protocol)`
@@ -175,20 +155,12 @@ final class Libc {
 
   /// C: `int bind(int fd, const struct sockaddr*, socklen_t)`
   int bind(int fd, MemorySegment address) {
-    try {
-      return call(BIND, fd, address.address(), address.byteSize());
-    } finally {
-      Reference.reachabilityFence(address);
-    }
+    return keeping(call(BIND, fd, address.address(), address.byteSize()), address);
   }
 
   /// C: `int connect(int fd, const struct sockaddr*, socklen_t)`
   int connect(int fd, MemorySegment address) {
-    try {
-      return call(CONNECT, fd, address.address(), address.byteSize());
-    } finally {
-      Reference.reachabilityFence(address);
-    }
+    return keeping(call(CONNECT, fd, address.address(), address.byteSize()), address);
   }
 
   /// C: `int listen(int fd, int backlog)`
@@ -198,81 +170,67 @@ final class Libc {
 
   /// C: `int accept4(int fd, struct sockaddr*, socklen_t*, int flags)`
   int accept4(int fd, MemorySegment address, MemorySegment lengthBytes, int flags) {
-    try {
-      return call(ACCEPT4, fd, address.address(), lengthBytes.address(), flags, 0, 0);
-    } finally {
-      Reference.reachabilityFence(address);
-      Reference.reachabilityFence(lengthBytes);
-    }
+    return keeping(
+        keeping(call(ACCEPT4, fd, address.address(), lengthBytes.address(), flags, 0, 0), address),
+        lengthBytes);
   }
 
   /// C: `int getsockname(int fd, struct sockaddr*, socklen_t*)`
   int getsockname(int fd, MemorySegment address, MemorySegment lengthBytes) {
-    try {
-      return call(GETSOCKNAME, fd, address.address(), lengthBytes.address());
-    } finally {
-      Reference.reachabilityFence(address);
-      Reference.reachabilityFence(lengthBytes);
-    }
+    return keeping(
+        keeping(call(GETSOCKNAME, fd, address.address(), lengthBytes.address()), address),
+        lengthBytes);
   }
 
   /// C: `int getsockopt(int fd, int level, int name, void*, socklen_t*)`
   int getsockopt(int fd, int level, int name, MemorySegment value, MemorySegment lengthBytes) {
-    try {
-      return call(GETSOCKOPT, fd, level, name, value.address(), lengthBytes.address(), 0);
-    } finally {
-      Reference.reachabilityFence(value);
-      Reference.reachabilityFence(lengthBytes);
-    }
+    return keeping(
+        keeping(
+            call(GETSOCKOPT, fd, level, name, value.address(), lengthBytes.address(), 0), value),
+        lengthBytes);
   }
 
   /// C: `int setsockopt(int fd, int level, int name, const void*, socklen_t)`
   int setsockopt(int fd, int level, int name, MemorySegment value, int lengthBytes) {
-    try {
-      return call(SETSOCKOPT, fd, level, name, value.address(), lengthBytes, 0);
-    } finally {
-      Reference.reachabilityFence(value);
-    }
+    return keeping(call(SETSOCKOPT, fd, level, name, value.address(), lengthBytes, 0), value);
   }
 
   /// C: `ssize_t sendto(int fd, const void*, size_t, int flags, const struct sockaddr*, socklen_t)`
   int sendto(int fd, MemorySegment source, int flags, MemorySegment address) {
-    try {
-      return call(
-          SENDTO,
-          fd,
-          source.address(),
-          source.byteSize(),
-          flags,
-          address.address(),
-          address.byteSize());
-    } finally {
-      Reference.reachabilityFence(source);
-      Reference.reachabilityFence(address);
-    }
+    return keeping(
+        keeping(
+            call(
+                SENDTO,
+                fd,
+                source.address(),
+                source.byteSize(),
+                flags,
+                address.address(),
+                address.byteSize()),
+            source),
+        address);
   }
 
   /// C: `ssize_t sendmsg(int fd, const struct msghdr*, int flags)`
   int sendmsg(int fd, MemorySegment message, int flags) {
-    try {
-      return call(SENDMSG, fd, message.address(), flags);
-    } finally {
-      Reference.reachabilityFence(message);
-    }
+    return keeping(call(SENDMSG, fd, message.address(), flags), message);
   }
 
   /// C: `ssize_t recvmsg(int fd, struct msghdr*, int flags)`
   int recvmsg(int fd, MemorySegment message, int flags) {
-    try {
-      return call(RECVMSG, fd, message.address(), flags);
-    } finally {
-      Reference.reachabilityFence(message);
-    }
+    return keeping(call(RECVMSG, fd, message.address(), flags), message);
   }
 
   /// C: `int getpagesize(void)`
   int getpagesize() {
     return call(GETPAGESIZE, 0, 0, 0);
+  }
+
+  /// Returns the result of a call that has got only the address of `memory`. Without the fence, the
+  /// garbage collector could free that memory during the call.
+  private static int keeping(int result, MemorySegment memory) {
+    Reference.reachabilityFence(memory);
+    return result;
   }
 
   private int call(MethodHandle function, long a, long b, long c) {
