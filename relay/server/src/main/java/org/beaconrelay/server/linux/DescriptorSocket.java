@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.beaconrelay.server.linux.ErrnoException.check;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -25,7 +26,6 @@ public final class DescriptorSocket implements AutoCloseable {
   /// Enough for the longest paths and names of so many sockets, and less than a send buffer.
   private static final int MAX_TEXT_BYTES = 1 << 17;
 
-  private static final short AF_UNIX = 1;
   private static final int SOCK_SEQPACKET = 5;
   private static final int SOCK_CLOEXEC = 0x80000;
   private static final int SOL_SOCKET = 1;
@@ -36,9 +36,6 @@ public final class DescriptorSocket implements AutoCloseable {
   private static final int MSG_NOSIGNAL = 0x4000;
   private static final int MSG_CMSG_CLOEXEC = 0x40000000;
   private static final short POLLIN = 1;
-
-  private static final int PATH_OFFSET = 2;
-  private static final int PATH_BYTES = 108;
 
   // struct msghdr and struct cmsghdr with 64 bits
   private static final int MESSAGE_BYTES = 56;
@@ -88,18 +85,11 @@ public final class DescriptorSocket implements AutoCloseable {
 
   private static DescriptorSocket open() throws ErrnoException {
     return new DescriptorSocket(
-        check(new Libc().socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0)));
+        check(new Libc().socket(SocketAddresses.AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0)));
   }
 
   private static MemorySegment address(Path path, Arena arena) throws ErrnoException {
-    byte[] name = path.toString().getBytes(UTF_8);
-    if (name.length >= PATH_BYTES) {
-      throw new ErrnoException(Errno.ENAMETOOLONG);
-    }
-    MemorySegment address = arena.allocate(PATH_OFFSET + PATH_BYTES, Short.BYTES);
-    address.set(JAVA_SHORT, 0, AF_UNIX);
-    MemorySegment.copy(name, 0, address, JAVA_BYTE, PATH_OFFSET, name.length);
-    return address;
+    return SocketAddresses.ofUnix(path.toString().getBytes(UTF_8), arena);
   }
 
   /// Waits for the next process that connects.
@@ -110,7 +100,7 @@ public final class DescriptorSocket implements AutoCloseable {
       return null;
     }
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment address = arena.allocate(PATH_OFFSET + PATH_BYTES, Short.BYTES);
+      MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_UN_BYTES, Short.BYTES);
       MemorySegment length = arena.allocateFrom(JAVA_INT, (int) address.byteSize());
       return new DescriptorSocket(check(libc.accept4(fd, address, length, SOCK_CLOEXEC)));
     }
@@ -207,13 +197,6 @@ public final class DescriptorSocket implements AutoCloseable {
     message.set(JAVA_LONG, CONTROL, controlBytes == 0 ? 0 : control.address());
     message.set(JAVA_LONG, CONTROL_LENGTH, controlBytes);
     return message;
-  }
-
-  private static int check(int result) throws ErrnoException {
-    if (result < 0) {
-      throw new ErrnoException(-result);
-    }
-    return result;
   }
 
   /// Closes a descriptor that a message has brought.

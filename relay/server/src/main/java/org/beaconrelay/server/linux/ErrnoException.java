@@ -11,6 +11,14 @@ public final class ErrnoException extends Exception {
     this.errno = errno;
   }
 
+  /// Returns the result of a system call, unless it is `-errno`.
+  static int check(int result) throws ErrnoException {
+    if (result < 0) {
+      throw new ErrnoException(-result);
+    }
+    return result;
+  }
+
   /// One of the values of [Errno].
   public int errno() {
     return errno;

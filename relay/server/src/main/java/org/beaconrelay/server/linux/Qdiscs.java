@@ -2,6 +2,7 @@ package org.beaconrelay.server.linux;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+import static org.beaconrelay.server.linux.ErrnoException.check;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -44,22 +45,22 @@ public final class Qdiscs {
   /// @throws ErrnoException if the kernel does not tell, as in some sandboxes
   public static Map<Integer, Set<String>> read() throws ErrnoException {
     Libc libc = new Libc();
-    int fd = orThrow(libc.socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
+    int fd = check(libc.socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment buffer = arena.allocate(BUFFER_BYTES, Integer.BYTES);
       buffer.set(JAVA_INT, 0, ATTRIBUTES_OFFSET);
       buffer.set(JAVA_SHORT, TYPE_OFFSET, RTM_GETQDISC);
       buffer.set(JAVA_SHORT, FLAGS_OFFSET, REQUEST_A_DUMP);
-      orThrow(libc.send(fd, buffer.address(), ATTRIBUTES_OFFSET, 0));
+      check(libc.send(fd, buffer.address(), ATTRIBUTES_OFFSET, 0));
       Map<Integer, Set<String>> qdiscs = new TreeMap<>();
       while (true) {
         // The kernel has queued each datagram by the end of the call before.
-        int length = orThrow(libc.recv(fd, buffer.address(), BUFFER_BYTES, MSG_DONTWAIT));
+        int length = check(libc.recv(fd, buffer.address(), BUFFER_BYTES, MSG_DONTWAIT));
         for (int at = 0; at < length; at += aligned(buffer.get(JAVA_INT, at))) {
           MemorySegment message = buffer.asSlice(at, buffer.get(JAVA_INT, at));
           short type = message.get(JAVA_SHORT, TYPE_OFFSET);
           if (type == NLMSG_DONE || type == NLMSG_ERROR) {
-            orThrow(message.get(JAVA_INT, ERROR_OFFSET));
+            check(message.get(JAVA_INT, ERROR_OFFSET));
             return qdiscs;
           }
           if (type == RTM_NEWQDISC) {
@@ -88,12 +89,5 @@ public final class Qdiscs {
 
   private static int aligned(int lengthBytes) {
     return Math.ceilDiv(lengthBytes, Integer.BYTES) * Integer.BYTES;
-  }
-
-  private static int orThrow(int result) throws ErrnoException {
-    if (result < 0) {
-      throw new ErrnoException(-result);
-    }
-    return result;
   }
 }

@@ -15,12 +15,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 
-/// Converts between [PackedAddress] and `struct sockaddr_in` or `sockaddr_in6` (ip(7), ipv6(7)).
+/// Converts addresses to and from `struct sockaddr_in`, `sockaddr_in6` and `sockaddr_un` (ip(7),
+/// ipv6(7), unix(7)).
 final class SocketAddresses {
+  static final short AF_UNIX = 1;
+  static final int SOCKADDR_UN_BYTES = 110;
+
   private static final short AF_INET = 2;
   private static final short AF_INET6 = 10;
   private static final int SOCKADDR_IN_BYTES = 16;
   private static final int SOCKADDR_IN6_BYTES = 28;
+  private static final int PATH_OFFSET = 2;
   private static final int PORT_OFFSET = 2;
   private static final int IPV4_OFFSET = 4;
   private static final int IPV6_OFFSET = 8;
@@ -65,6 +70,17 @@ final class SocketAddresses {
       target.set(JAVA_INT, SCOPE_OFFSET, inet6.getScopeId());
     }
     return target.asSlice(0, ipv6 ? SOCKADDR_IN6_BYTES : SOCKADDR_IN_BYTES);
+  }
+
+  /// The length of the result ends the name, because an abstract name may contain zeros.
+  static MemorySegment ofUnix(byte[] name, Arena arena) throws ErrnoException {
+    if (PATH_OFFSET + name.length >= SOCKADDR_UN_BYTES) {
+      throw new ErrnoException(Errno.ENAMETOOLONG);
+    }
+    MemorySegment address = arena.allocate(PATH_OFFSET + name.length, Short.BYTES);
+    address.set(JAVA_SHORT, 0, AF_UNIX);
+    MemorySegment.copy(name, 0, address, JAVA_BYTE, PATH_OFFSET, name.length);
+    return address;
   }
 
   static PackedAddress fromNative(MemorySegment address) {
