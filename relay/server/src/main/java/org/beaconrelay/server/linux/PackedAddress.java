@@ -27,13 +27,6 @@ public sealed interface PackedAddress {
     public long low() {
       return Integer.toUnsignedLong(address);
     }
-
-    @Override
-    public InetSocketAddress unpack() {
-      byte[] host = new byte[Integer.BYTES];
-      ByteBuffer.wrap(host).putInt(address);
-      return PackedAddress.unpack(host, port);
-    }
   }
 
   /// An IPv6 address, possibly an IPv4-mapped one.
@@ -45,13 +38,6 @@ public sealed interface PackedAddress {
     @Override
     public boolean isIpv4() {
       return high == 0 && low >>> Integer.SIZE == MAPPED;
-    }
-
-    @Override
-    public InetSocketAddress unpack() {
-      byte[] host = new byte[2 * Long.BYTES];
-      ByteBuffer.wrap(host).putLong(high).putLong(low);
-      return PackedAddress.unpack(host, port);
     }
   }
 
@@ -85,21 +71,25 @@ public sealed interface PackedAddress {
   /// bytes.
   boolean isIpv4();
 
+  int port();
+
   /// Converts the address to a JDK object.
-  InetSocketAddress unpack();
+  default InetSocketAddress unpack() {
+    ByteBuffer host =
+        this instanceof V4 v4
+            ? ByteBuffer.allocate(Integer.BYTES).putInt(v4.address())
+            : ByteBuffer.allocate(2 * Long.BYTES).putLong(high()).putLong(low());
+    try {
+      return new InetSocketAddress(InetAddress.getByAddress(host.array()), port());
+    } catch (UnknownHostException e) {
+      throw new AssertionError("4 and 16 bytes are the lengths of addresses", e);
+    }
+  }
 
   /// The network that counts as one source: an IPv4 address, or the /64 network of an IPv6 address,
   /// because a host can use every address of its /64. IPv4 and IPv4-mapped addresses give the same
   /// value, and no assigned IPv6 network collides with them (0000::/8 is reserved).
   default long network() {
     return isIpv4() ? MAPPED << Integer.SIZE | (low() & 0xFFFF_FFFFL) : high();
-  }
-
-  private static InetSocketAddress unpack(byte[] host, int port) {
-    try {
-      return new InetSocketAddress(InetAddress.getByAddress(host), port);
-    } catch (UnknownHostException e) {
-      throw new AssertionError("4 and 16 bytes are the lengths of addresses", e);
-    }
   }
 }

@@ -1,8 +1,6 @@
 package org.beaconrelay.server.settings;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.beaconrelay.server.linux.PackedAddress;
 
@@ -29,10 +27,9 @@ public record AddressRange(boolean ipv6, long high, long low, int prefixLength) 
 
   /// The network of the given prefix length that contains `address`.
   public static AddressRange of(InetAddress address, int prefixLength) {
-    ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
-    return address instanceof Inet4Address
-        ? new AddressRange(false, 0, Integer.toUnsignedLong(bytes.getInt()), prefixLength)
-        : new AddressRange(true, bytes.getLong(), bytes.getLong(), prefixLength);
+    PackedAddress packed = PackedAddress.of(address, 0);
+    return new AddressRange(
+        packed instanceof PackedAddress.V6, packed.high(), packed.low(), prefixLength);
   }
 
   private static long highMask(boolean ipv6, int prefixLength) {
