@@ -61,7 +61,7 @@ final class ArchitectureTest {
             server.settings server.transport server.metrics server.linux watch protocol
           server.link: server.teams server.proof server.replicas server.admission server.rendezvous server.splice \
             server.time server.settings server.transport server.metrics server.linux watch protocol
-          server.admission: server.metrics protocol
+          server.admission: protocol
           server.replicas: server.rendezvous protocol
           server.rendezvous: protocol
           server.teams: server.rates server.settings protocol

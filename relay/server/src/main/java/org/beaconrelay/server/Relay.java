@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.CaTraffic;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkObserver;
@@ -256,6 +257,11 @@ public final class Relay implements AutoCloseable {
   /// The value of a counter, summed over all shards.
   public long count(Counter counter) {
     return shards.stream().mapToLong(shard -> shard.counters().get(counter)).sum();
+  }
+
+  /// The number of links that a limit or list has refused.
+  public long count(LinkRefusal refusal) {
+    return shards.stream().mapToLong(shard -> shard.access().refusedCount(refusal)).sum();
   }
 
   /// The number of links closed for a reason.

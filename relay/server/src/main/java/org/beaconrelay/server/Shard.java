@@ -135,8 +135,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     this.offers = relay.offers();
     this.timeouts = settings.timeouts();
     this.access =
-        new AccessRules(
-            settings.access(), relay.sources(), admission, relay.sourceHash(), counters);
+        new AccessRules(settings.access(), relay.sources(), admission, relay.sourceHash());
     this.rendezvous =
         new Rendezvous(
             settings.limits().maxWaitingBridges(),
@@ -337,7 +336,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
                 pair(arriving, (Waiting) counterpart.waiter());
             case MatchResult.Waiting(WaitingEntry displaced) -> {
               if (displaced != null) {
-                linkOf(displaced).reject(LinkRefusal.MAX_WAITING_PER_HASH.countedBy(counters));
+                linkOf(displaced).reject(access.count(LinkRefusal.MAX_WAITING_PER_HASH));
               }
               if (info.isEstablished()) {
                 arriving.park(waitNs, rendezvous.isQueued(arriving.place()));
@@ -366,8 +365,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
       return true;
     }
     WaitingEntry spare = rendezvous.spareCounterpart(arriving.place());
-    (spare == null ? link : linkOf(spare))
-        .reject(LinkRefusal.MAX_LINKS_OF_TEAM.countedBy(counters));
+    (spare == null ? link : linkOf(spare)).reject(access.count(LinkRefusal.MAX_LINKS_OF_TEAM));
     if (spare != null) {
       link.countFor(team);
     }
@@ -591,6 +589,10 @@ final class Shard implements Acceptor.Handler, LinkOwner {
 
   Counters<Counter> counters() {
     return counters;
+  }
+
+  AccessRules access() {
+    return access;
   }
 
   Timings timings() {

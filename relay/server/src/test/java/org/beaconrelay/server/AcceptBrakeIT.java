@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.transport.TlsServer;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
@@ -87,7 +87,7 @@ final class AcceptBrakeIT {
             "the limit is reached",
             () -> relay.relay().pendingLinks() == MAX_PENDING);
         Thread.sleep(LONG);
-        assertThat(relay.relay().count(Counter.REFUSED_MAX_PENDING)).isZero();
+        assertThat(relay.relay().count(LinkRefusal.MAX_PENDING)).isZero();
       } finally {
         identity.release();
       }
@@ -102,7 +102,7 @@ final class AcceptBrakeIT {
         }
       }
       assertThat(served).isGreaterThanOrEqualTo(MAX_PENDING);
-      assertThat(relay.relay().count(Counter.REFUSED_MAX_PENDING)).isEqualTo(LINKS - served);
+      assertThat(relay.relay().count(LinkRefusal.MAX_PENDING)).isEqualTo(LINKS - served);
     }
   }
 }

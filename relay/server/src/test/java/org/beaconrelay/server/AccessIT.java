@@ -14,8 +14,8 @@ import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.CloseReason;
-import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AddressRange;
 import org.beaconrelay.server.settings.AllowedHashes;
@@ -68,7 +68,7 @@ final class AccessIT {
                 settings.access = new AccessSettings(only(friend), List.of(), null, List.of()))) {
       assertAccepted(relay, friend);
       assertRejected(relay, stranger);
-      assertThat(relay.relay().count(Counter.REFUSED_ALLOW_FROM)).isOne();
+      assertThat(relay.relay().count(LinkRefusal.ALLOW_FROM)).isOne();
     }
   }
 
@@ -80,7 +80,7 @@ final class AccessIT {
                 settings.access = new AccessSettings(all(), only(stranger), null, List.of()))) {
       assertAccepted(relay, friend);
       assertRejected(relay, stranger);
-      assertThat(relay.relay().count(Counter.REFUSED_DENY_FROM)).isOne();
+      assertThat(relay.relay().count(LinkRefusal.DENY_FROM)).isOne();
     }
   }
 
@@ -116,7 +116,7 @@ final class AccessIT {
       try (TestLink bridge = relay.waiting(Role.BRIDGE, listed);
           TestLink other = relay.announce(Role.BRIDGE, unlisted)) {
         assertThat(other.awaitRejected()).isEqualTo(RejectReason.NOT_ALLOWED);
-        assertThat(relay.relay().count(Counter.REFUSED_ALLOW_HASH_FILE)).isOne();
+        assertThat(relay.relay().count(LinkRefusal.ALLOW_HASH_FILE)).isOne();
 
         list.set(Set.of(unlisted));
         relay.waiting(Role.BRIDGE, unlisted).close();

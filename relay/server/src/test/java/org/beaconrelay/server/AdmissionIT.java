@@ -18,6 +18,7 @@ import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.transport.TlsServer;
@@ -69,6 +70,10 @@ final class AdmissionIT {
         PATIENCE, count + " links are pending", () -> relay.relay().pendingLinks() == count);
   }
 
+  private static long count(TestRelay relay, LinkRefusal refusal) {
+    return relay.relay().count(refusal);
+  }
+
   private static long count(TestRelay relay, Counter counter) {
     return relay.relay().count(counter);
   }
@@ -90,7 +95,7 @@ final class AdmissionIT {
       first.send(Announce.of(Role.BRIDGE, InfoHashes.random()).toBytes());
       first.awaitWaiting();
       waitingFrom(crowded, relay);
-      assertThat(count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS)).isOne();
+      assertThat(count(relay, LinkRefusal.MAX_PENDING_PER_ADDRESS)).isOne();
       closeLinks();
     }
   }
@@ -125,9 +130,7 @@ final class AdmissionIT {
         later.add(announceFromCrowded(relay));
       }
       Patience.until(
-          PATIENCE,
-          "one is refused",
-          () -> count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS) == 1);
+          PATIENCE, "one is refused", () -> count(relay, LinkRefusal.MAX_PENDING_PER_ADDRESS) == 1);
 
       slow.close();
 
@@ -178,7 +181,7 @@ final class AdmissionIT {
       links.getFirst().close();
 
       assertThat(relay.awaitCloseReasons(2)).contains(CloseReason.ADDRESS_LIMIT);
-      assertThat(count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS)).isOne();
+      assertThat(count(relay, LinkRefusal.MAX_PENDING_PER_ADDRESS)).isOne();
       awaitMostLinks(relay, 0);
     }
   }
@@ -235,7 +238,7 @@ final class AdmissionIT {
       Patience.until(
           PATIENCE,
           "most are refused",
-          () -> count(relay, Counter.REFUSED_ANNOUNCE_RATE_PER_ADDRESS) > 15);
+          () -> count(relay, LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS) > 15);
       assertThat(count(relay, Counter.LINKS_DELAYED)).as("each counts once").isLessThan(30);
       closeLinks();
     }
@@ -364,7 +367,7 @@ final class AdmissionIT {
       links.removeFirst().close();
       awaitPending(relay, 2);
       relay.pair().close();
-      assertThat(count(relay, Counter.REFUSED_MAX_PENDING)).isOne();
+      assertThat(count(relay, LinkRefusal.MAX_PENDING)).isOne();
       closeLinks();
     }
   }
@@ -378,7 +381,7 @@ final class AdmissionIT {
       assertThat(from(crowded, relay).awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
       relay.pair().close(); // from elsewhere
 
-      assertThat(count(relay, Counter.REFUSED_MAX_LINKS_PER_ADDRESS)).isOne();
+      assertThat(count(relay, LinkRefusal.MAX_LINKS_PER_ADDRESS)).isOne();
       links.removeFirst().close();
       Patience.until(PATIENCE, "there is room again", () -> isLetIn(relay));
       closeLinks();
@@ -396,7 +399,7 @@ final class AdmissionIT {
         reason = rejection(from(crowded, relay));
       }
       assertThat(reason).isEqualTo(RejectReason.RATE_LIMITED);
-      assertThat(count(relay, Counter.REFUSED_ANNOUNCE_RATE_PER_ADDRESS)).isOne();
+      assertThat(count(relay, LinkRefusal.ANNOUNCE_RATE_PER_ADDRESS)).isOne();
       relay.pair().close(); // from elsewhere
       Patience.until(PATIENCE, "the address may announce again", () -> isLetIn(relay));
       closeLinks();
@@ -429,7 +432,7 @@ final class AdmissionIT {
         assertThat(from(crowded, relay).awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
       }
       relay.awaitLinks(3); // none of the flood has ended by itself
-      assertThat(count(relay, Counter.REFUSED_MAX_LINKS_PER_ADDRESS)).isEqualTo(flood);
+      assertThat(count(relay, LinkRefusal.MAX_LINKS_PER_ADDRESS)).isEqualTo(flood);
       assertThat(relay.relay().closedCount(CloseReason.ADDRESS_LIMIT)).isEqualTo(flood);
       pair.exchange();
       closeLinks();
@@ -477,7 +480,7 @@ final class AdmissionIT {
       Patience.until(
           PATIENCE,
           "all are rejected",
-          () -> count(relay, Counter.REFUSED_MAX_LINKS_PER_ADDRESS) == flood + 1);
+          () -> count(relay, LinkRefusal.MAX_LINKS_PER_ADDRESS) == flood + 1);
       assertThat(count(relay, Counter.CLOSED_UNTOLD)).isPositive();
       try (TestLink elsewhere = relay.connect().secure()) {
         elsewhere.send(Announce.of(Role.BRIDGE, InfoHashes.random()).toBytes());

@@ -15,6 +15,7 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.settings.AccessSettings;
@@ -80,7 +81,7 @@ final class ChangingRulesIT {
         TestLink opening = TestLink.connectFrom(source, relay.address())) {
       Patience.until(PATIENCE, "it is pending", () -> relay.relay().pendingLinks() == 1);
       relay.reload(this::deny);
-      assertThat(relay.relay().count(Counter.REFUSED_DENY_FROM)).isEqualTo(2);
+      assertThat(relay.relay().count(LinkRefusal.DENY_FROM)).isEqualTo(2);
       assertThat(waiting.awaitRejected()).isEqualTo(RejectReason.NOT_ALLOWED);
       assertThat(opening.awaitRejected()).isEqualTo(RejectReason.NOT_ALLOWED);
       try (TestLink late = TestLink.connectFrom(source, relay.address());

@@ -15,9 +15,9 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkRecord;
-import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AddressRange;
 import org.beaconrelay.server.transport.TlsServer;
@@ -199,7 +199,7 @@ final class ProxyProtocolIT {
         TestLink link = fromProxy(relay, announce(Role.BRIDGE))) {
       assertThat(link.isReset()).isTrue();
       assertThat(relay.awaitCloseReasons(1)).containsExactly(CloseReason.BAD_PROXY_HEADER);
-      assertThat(relay.relay().count(Counter.REFUSED_PROXY_PROTOCOL_FROM)).isOne();
+      assertThat(relay.relay().count(LinkRefusal.PROXY_PROTOCOL_FROM)).isOne();
     }
   }
 
@@ -228,7 +228,7 @@ final class ProxyProtocolIT {
     try (TestRelay relay = start()) {
       fromProxy(relay).close();
       assertThat(relay.awaitCloseReasons(1)).containsExactly(CloseReason.UNANNOUNCED);
-      assertThat(relay.relay().count(Counter.REFUSED_PROXY_PROTOCOL_FROM)).isZero();
+      assertThat(relay.relay().count(LinkRefusal.PROXY_PROTOCOL_FROM)).isZero();
     }
   }
 

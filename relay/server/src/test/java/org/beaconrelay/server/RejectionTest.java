@@ -60,8 +60,7 @@ final class RejectionTest {
             settings.access(),
             new AllowedSources(settings.access(), settings.timeouts().drain()),
             new Admission(9, new SourceLimits(9, 9, 9, 0, Set.of())),
-            KeyedHash.random(),
-            counters);
+            KeyedHash.random());
     try (Loopback loopback = new Loopback();
         CryptoThreads crypto = new CryptoThreads(1)) {
       Loopback.Connection connection = loopback.connect();

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AllowedHashes;
@@ -150,7 +151,7 @@ final class TeamsIT {
       pair(relay, shop).close();
       assertThat(team(relay).refusedLinks()).isOne();
       Patience.until(WAIT, "both pairs count", () -> team(relay).pairsOpened() == 2);
-      assertThat(relay.relay().count(Counter.REFUSED_MAX_LINKS_OF_TEAM)).isOne();
+      assertThat(relay.relay().count(LinkRefusal.MAX_LINKS_OF_TEAM)).isOne();
     }
   }
 

@@ -5,7 +5,6 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkRefusal;
 import org.beaconrelay.server.linux.PackedAddress;
-import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.rendezvous.KeyedHash;
 import org.beaconrelay.server.settings.AccessSettings;
@@ -21,21 +20,16 @@ public final class AccessRules {
   private final AllowedSources sources;
   private final Admission admission;
   private final KeyedHash sourceHash;
-  private final Counters<Counter> counters;
+  private final Counters<LinkRefusal> refusals = new Counters<>(LinkRefusal.class);
   private boolean draining;
 
   /// @param access gives the proxies and the info_hashes
   public AccessRules(
-      AccessSettings access,
-      AllowedSources sources,
-      Admission admission,
-      KeyedHash sourceHash,
-      Counters<Counter> counters) {
+      AccessSettings access, AllowedSources sources, Admission admission, KeyedHash sourceHash) {
     this.access = access;
     this.sources = sources;
     this.admission = admission;
     this.sourceHash = sourceHash;
-    this.counters = counters;
   }
 
   /// Refuses every new link from now on.
@@ -52,7 +46,7 @@ public final class AccessRules {
   ///
   /// @return why the link is refused, or null
   @Nullable RejectReason refuseUnidentified(Link link) {
-    return count(admission.admitUnidentified(link));
+    return countIfAny(admission.admitUnidentified(link));
   }
 
   /// The decision about a link: admitted, delayed or refused.
@@ -104,7 +98,7 @@ public final class AccessRules {
   ///
   /// @return why the link is refused, or null
   @Nullable RejectReason countAgain(Link bridge) {
-    return count(
+    return countIfAny(
         admission.countAgain(
             bridge, hash(bridge.source()), bridge.phaseStartNs(), System.nanoTime()));
   }
@@ -116,7 +110,7 @@ public final class AccessRules {
   /// The reason why an info_hash may not be announced, or null.
   @Nullable RejectReason refuse(InfoHash infoHash) {
     AllowedHashes allowed = access.allowedHashes();
-    return count(
+    return countIfAny(
         allowed == null || allowed.contains(infoHash) ? null : LinkRefusal.ALLOW_HASH_FILE);
   }
 
@@ -135,9 +129,8 @@ public final class AccessRules {
       return false;
     }
     switch (link.phase()) {
-      case Waiting _ -> link.reject(denial.countedBy(counters));
-      case Opening opening when opening.isRejectable() ->
-          opening.reject(denial.countedBy(counters));
+      case Waiting _ -> link.reject(count(denial));
+      case Opening opening when opening.isRejectable() -> opening.reject(count(denial));
       case null, default -> {
         return false;
       }
@@ -150,7 +143,7 @@ public final class AccessRules {
   /// @return whether it has done so
   public boolean endIfRemoved(Link link) {
     if (link.phase() instanceof Waiting waiting && isRemoved(waiting.infoHash())) {
-      link.reject(LinkRefusal.ALLOW_HASH_FILE.countedBy(counters));
+      link.reject(count(LinkRefusal.ALLOW_HASH_FILE));
       return true;
     }
     return link.phase() instanceof Paired paired
@@ -191,7 +184,20 @@ public final class AccessRules {
     return paired != null && sources.refusalOf(paired.source()) != null;
   }
 
-  private @Nullable RejectReason count(@Nullable LinkRefusal refusal) {
-    return refusal == null ? null : refusal.countedBy(counters);
+  private @Nullable RejectReason countIfAny(@Nullable LinkRefusal refusal) {
+    return refusal == null ? null : count(refusal);
+  }
+
+  /// Counts a refused link.
+  ///
+  /// @return the reason that the endpoint receives
+  public RejectReason count(LinkRefusal refusal) {
+    refusals.increment(refusal);
+    return refusal.reason();
+  }
+
+  /// The links that a limit or list has refused on this shard. Any thread.
+  public long refusedCount(LinkRefusal refusal) {
+    return refusals.get(refusal);
   }
 }

@@ -177,7 +177,7 @@ final class Opening implements Phase {
       case ProxyHeader.Refused() when reader.isEmpty() && !link.syscalls().hasUnread(link.fd()) ->
           link.close(CloseReason.UNANNOUNCED); // a port check by a load balancer
       case ProxyHeader.Refused() -> {
-        LinkRefusal.PROXY_PROTOCOL_FROM.countedBy(opening.counters());
+        access.count(LinkRefusal.PROXY_PROTOCOL_FROM);
         link.reset(CloseReason.BAD_PROXY_HEADER);
       }
       case ProxyHeader.Complete(_, PackedAddress source, PackedAddress destination) -> {
@@ -247,7 +247,7 @@ final class Opening implements Phase {
                 && !opening.hasOuterTls()
                 && link.syscalls().hasUnread(link.fd()));
     if (!mayGoOn) {
-      shed(Objects.requireNonNull(delayedBy).countedBy(opening.counters()));
+      shed(access.count(Objects.requireNonNull(delayedBy)));
     }
   }
 

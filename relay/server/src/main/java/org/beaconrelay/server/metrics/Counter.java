@@ -1,6 +1,7 @@
 package org.beaconrelay.server.metrics;
 
-/// The counters of a shard. Closed links have counters of their own, one for each close reason.
+/// The counters of a shard. Closed and refused links have counters of their own, one for each
+/// reason.
 public enum Counter {
   /// Links accepted.
   LINKS_OPENED,
@@ -30,28 +31,6 @@ public enum Counter {
   PIPE_WAITS,
   /// How often a flow waited because of a byte rate.
   RATE_WAITS,
-  /// Links rejected by `--max-links`.
-  REFUSED_MAX_LINKS,
-  /// Links rejected by `--max-pending`.
-  REFUSED_MAX_PENDING,
-  /// Links rejected by `--max-pending-per-address`.
-  REFUSED_MAX_PENDING_PER_ADDRESS,
-  /// Links rejected by `--max-links-per-address`.
-  REFUSED_MAX_LINKS_PER_ADDRESS,
-  /// Links rejected by `--announce-rate-per-address`.
-  REFUSED_ANNOUNCE_RATE_PER_ADDRESS,
-  /// Waiting links rejected by `--max-waiting-per-hash`.
-  REFUSED_MAX_WAITING_PER_HASH,
-  /// Links rejected by the `max-links` of their team.
-  REFUSED_MAX_LINKS_OF_TEAM,
-  /// Links rejected by `--allow-hash-file`.
-  REFUSED_ALLOW_HASH_FILE,
-  /// Links rejected by `--allow-from`.
-  REFUSED_ALLOW_FROM,
-  /// Links rejected by `--deny-from`.
-  REFUSED_DENY_FROM,
-  /// Links from proxies of `--proxy-protocol-from` that did not begin with a PROXY header.
-  REFUSED_PROXY_PROTOCOL_FROM,
   /// Rejected links that were closed without a REJECTED frame. Inside outer TLS that frame would
   /// cost a handshake.
   CLOSED_UNTOLD,

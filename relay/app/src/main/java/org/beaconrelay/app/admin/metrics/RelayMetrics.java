@@ -44,7 +44,7 @@ public record RelayMetrics(
               "beacon_limited_links_total",
               "limit",
               "Links that a limit rejected or closed.",
-              now -> Sample.each(LinkRefusal.values(), limit -> now.relay.count(limit.counter()))),
+              now -> Sample.each(LinkRefusal.values(), now.relay::count)),
           count(
               "beacon_untold_links_total",
               "Links that a limit reset without a reject code, to save a TLS handshake.",

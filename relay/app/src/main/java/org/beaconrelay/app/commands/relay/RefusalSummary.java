@@ -11,7 +11,6 @@ import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.threads.Failures;
 import org.beaconrelay.base.threads.Waits;
 import org.beaconrelay.server.admission.LinkRefusal;
-import org.beaconrelay.server.metrics.Counter;
 
 /// The warning that says how many links each limit has rejected. It comes the first time within
 /// seconds, then at most once per minute. The line contains no addresses.
@@ -21,7 +20,8 @@ final class RefusalSummary {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
   private static final long INTERVAL_NS = Duration.ofMinutes(1).toNanos();
 
-  private final ToLongFunction<Counter> counts;
+  private final ToLongFunction<LinkRefusal> counts;
+  private final LongSupplier untold;
   private final Consumer<String> reporter;
   private final LongSupplier clockNs;
   private final Map<LinkRefusal, Long> reported = new EnumMap<>(LinkRefusal.class);
@@ -29,9 +29,14 @@ final class RefusalSummary {
   private long reportedNs;
   private long periodStartNs;
 
-  /// @param counts the counters of the relay
-  RefusalSummary(ToLongFunction<Counter> counts, Consumer<String> reporter, LongSupplier clockNs) {
+  /// @param untold the number of refused links that got no reply
+  RefusalSummary(
+      ToLongFunction<LinkRefusal> counts,
+      LongSupplier untold,
+      Consumer<String> reporter,
+      LongSupplier clockNs) {
     this.counts = counts;
+    this.untold = untold;
     this.reporter = reporter;
     this.clockNs = clockNs;
     this.periodStartNs = clockNs.getAsLong();
@@ -78,7 +83,7 @@ final class RefusalSummary {
   }
 
   private long newCount(LinkRefusal refusal) {
-    return counts.applyAsLong(refusal.counter()) - reported.getOrDefault(refusal, 0L);
+    return counts.applyAsLong(refusal) - reported.getOrDefault(refusal, 0L);
   }
 
   private void report(long nowNs) {
@@ -90,7 +95,7 @@ final class RefusalSummary {
         reported.merge(refusal, count, Long::sum);
       }
     }
-    long withoutReply = counts.applyAsLong(Counter.CLOSED_UNTOLD);
+    long withoutReply = untold.getAsLong();
     if (withoutReply > reportedWithoutReply) {
       parts.add("%d of them without a reply".formatted(withoutReply - reportedWithoutReply));
       reportedWithoutReply = withoutReply;

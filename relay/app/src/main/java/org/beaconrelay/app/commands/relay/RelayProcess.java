@@ -287,7 +287,12 @@ public final class RelayProcess {
   private synchronized void becomeReady(
       Relay relay, Supplier<OptionValues> values, boolean reloads) {
     String sha256 = checked.tls().sha256();
-    RefusalSummary refusals = new RefusalSummary(relay::count, terminal::warn, System::nanoTime);
+    RefusalSummary refusals =
+        new RefusalSummary(
+            relay::count,
+            () -> relay.count(Counter.CLOSED_UNTOLD),
+            terminal::warn,
+            System::nanoTime);
     refusals.start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(relay, refusals), "beacon-stop"));
     KeyValueLine ready =

@@ -10,20 +10,21 @@ import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.server.admission.LinkRefusal;
-import org.beaconrelay.server.metrics.Counter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class RefusalSummaryTest {
-  private final Map<Counter, Long> counts = new EnumMap<>(Counter.class);
+  private final Map<LinkRefusal, Long> counts = new EnumMap<>(LinkRefusal.class);
   private final List<String> told = new ArrayList<>();
+  private long untold;
   private long nowNs = Long.MAX_VALUE - 7;
   private final RefusalSummary summary =
-      new RefusalSummary(counter -> counts.getOrDefault(counter, 0L), told::add, () -> nowNs);
+      new RefusalSummary(
+          refusal -> counts.getOrDefault(refusal, 0L), () -> untold, told::add, () -> nowNs);
 
-  private void count(Counter counter, long amount) {
-    counts.merge(counter, amount, Long::sum);
+  private void count(LinkRefusal refusal, long amount) {
+    counts.merge(refusal, amount, Long::sum);
   }
 
   private void pass(long seconds) {
@@ -33,7 +34,6 @@ final class RefusalSummaryTest {
 
   @Test
   void reportsNothingWithoutRejections() {
-    count(Counter.LINKS_OPENED, 1000);
     pass(3600);
     pass(3600);
     summary.tellRest();
@@ -43,16 +43,16 @@ final class RefusalSummaryTest {
   @Test
   void tellsTheFirstSoonAndThenOnceAMinute() {
     pass(100);
-    count(Counter.REFUSED_MAX_PENDING, 1);
+    count(LinkRefusal.MAX_PENDING, 1);
     pass(2);
     assertThat(told).containsExactly("links rejected in 2s: 1 by max-pending");
     for (int i = 0; i < 29; i++) {
-      count(Counter.REFUSED_MAX_PENDING, 100);
-      count(Counter.REFUSED_MAX_LINKS, 1);
+      count(LinkRefusal.MAX_PENDING, 100);
+      count(LinkRefusal.MAX_LINKS, 1);
       pass(2);
     }
     assertThat(told).hasSize(1);
-    count(Counter.REFUSED_MAX_PENDING, 100);
+    count(LinkRefusal.MAX_PENDING, 100);
     pass(2);
     assertThat(told)
         .hasSize(2)
@@ -63,8 +63,8 @@ final class RefusalSummaryTest {
 
   @Test
   void countsLinksRejectedWithoutAReply() {
-    count(Counter.REFUSED_MAX_LINKS_PER_ADDRESS, 50);
-    count(Counter.CLOSED_UNTOLD, 34);
+    count(LinkRefusal.MAX_LINKS_PER_ADDRESS, 50);
+    untold = 34;
     pass(2);
     assertThat(told)
         .containsExactly(
@@ -73,9 +73,9 @@ final class RefusalSummaryTest {
 
   @Test
   void tellsTheRestAtTheEnd() {
-    count(Counter.REFUSED_MAX_PENDING, 1);
+    count(LinkRefusal.MAX_PENDING, 1);
     pass(2);
-    count(Counter.REFUSED_MAX_PENDING, 2);
+    count(LinkRefusal.MAX_PENDING, 2);
     pass(2);
     summary.tellRest();
     summary.tellRest();
