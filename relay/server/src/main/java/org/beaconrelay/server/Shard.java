@@ -64,6 +64,7 @@ import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.time.Deadlines;
 import org.beaconrelay.server.transport.Acceptor;
 import org.beaconrelay.server.transport.EventLoop;
+import org.beaconrelay.server.transport.TlsBuffers;
 import org.jspecify.annotations.Nullable;
 
 /// An event loop with its links, pairs, pipes and counters. Start reading here: the methods are in
@@ -152,7 +153,15 @@ final class Shard implements Acceptor.Handler, LinkOwner {
             io.onBug());
     this.openingTools =
         new OpeningTools(
-            io, settings, access, relay.proofVerifier(), relay.crypto(), counters, timings);
+            loop,
+            settings,
+            access,
+            relay.proofVerifier(),
+            relay.crypto(),
+            counters,
+            timings,
+            new SecureRandom(),
+            new TlsBuffers(io.syscalls()));
     this.pairTools =
         new PairTools(
             linkTools,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,6 +38,7 @@ import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.transport.CryptoThreads;
 import org.beaconrelay.server.transport.EventLoop;
+import org.beaconrelay.server.transport.TlsBuffers;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
@@ -67,7 +69,16 @@ final class RejectionTest {
       fillReceiveBuffer(connection);
       Link.accept(
           tools,
-          new OpeningTools(tools.io(), settings, access, null, crypto, counters, new Timings()),
+          new OpeningTools(
+              tools.io().loop(),
+              settings,
+              access,
+              null,
+              crypto,
+              counters,
+              new Timings(),
+              new SecureRandom(),
+              new TlsBuffers(tools.io().syscalls())),
           connection.fd(),
           PackedAddress.of(InetAddress.getLoopbackAddress(), 1),
           false);

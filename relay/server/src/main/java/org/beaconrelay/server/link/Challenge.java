@@ -1,9 +1,7 @@
 package org.beaconrelay.server.link;
 
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.protocol.Announce;
@@ -26,10 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class Challenge {
   private final Link link;
   private final Announce announce;
-  private final SecureRandom nonces;
   private final ProofVerifier verifier;
-  private final Executor crypto;
-  private final Executor shard;
+  private final OpeningTools tools;
   private final ProofReader reader = new ProofReader();
 
   /// Null until it is asked for. Most links prove their role in the outer TLS, and need none.
@@ -38,27 +34,17 @@ final class Challenge {
   /// Read by the crypto thread while the shard may write it.
   private volatile boolean ended;
 
-  /// @param crypto runs the verification on another thread
-  /// @param shard runs actions on the shard's thread
-  Challenge(
-      Link link,
-      Announce announce,
-      SecureRandom nonces,
-      ProofVerifier verifier,
-      Executor crypto,
-      Executor shard) {
+  Challenge(Link link, Announce announce, ProofVerifier verifier, OpeningTools tools) {
     this.link = link;
     this.announce = announce;
     this.verifier = verifier;
-    this.crypto = crypto;
-    this.shard = shard;
-    this.nonces = nonces;
+    this.tools = tools;
   }
 
   /// Draws the nonce, and returns it behind a CHALLENGE frame.
   byte[] ask() {
     nonce = new byte[Proof.NONCE_LENGTH];
-    nonces.nextBytes(nonce);
+    tools.nonces().nextBytes(nonce);
     byte[] bytes = Arrays.copyOf(new Frame.Challenge().toBytes(), Frame.LENGTH + nonce.length);
     System.arraycopy(nonce, 0, bytes, Frame.LENGTH, nonce.length);
     return bytes;
@@ -105,18 +91,20 @@ final class Challenge {
   }
 
   private void verify(Supplier<ProofVerdict> judge, Consumer<ProofVerdict> onVerdict) {
-    crypto.execute(
-        () -> {
-          ProofVerdict verdict = ProofVerdict.UNREADABLE;
-          try {
-            if (!ended) {
-              verdict = judge.get();
-            }
-          } finally {
-            ProofVerdict reached = verdict;
-            shard.execute(() -> onVerdict.accept(reached));
-          }
-        });
+    tools
+        .crypto()
+        .execute(
+            () -> {
+              ProofVerdict verdict = ProofVerdict.UNREADABLE;
+              try {
+                if (!ended) {
+                  verdict = judge.get();
+                }
+              } finally {
+                ProofVerdict reached = verdict;
+                tools.loop().execute(() -> onVerdict.accept(reached));
+              }
+            });
   }
 
   /// The link waits or is closed. Cancels the verification if it has not started.
