@@ -431,7 +431,7 @@ public final class Relay implements AutoCloseable {
         Thread.sleep(hasMore ? BATCH_PAUSE : Duration.ZERO);
       }
     } finally {
-      end(shard, walk);
+      shard.executeUnlessStopped(() -> shard.endWalk(walk));
     }
   }
 
@@ -493,11 +493,7 @@ public final class Relay implements AutoCloseable {
   /// Lets the shards end the links whose info_hash [may not stay][AllowedHashes#mayStay]. Call it
   /// after that has changed. It does not wait for them.
   public void endRemovedLinks() {
-    try {
-      shards.forEach(shard -> shard.execute(() -> shard.endRemovedLinks(() -> {})));
-    } catch (RejectedExecutionException _) {
-      // The relay has stopped, and has closed all links.
-    }
+    shards.forEach(shard -> shard.executeUnlessStopped(() -> shard.endRemovedLinks(() -> {})));
   }
 
   /// Rejects new and waiting links, and lets pairs finish until the drain timeout has passed, or
@@ -551,14 +547,6 @@ public final class Relay implements AutoCloseable {
     shards.forEach(shard -> await(shard, shard::closeTimers));
     tools.crypto().close(); // before the loops, which take its results
     loops.close();
-  }
-
-  private static void end(Shard shard, LinkWalk walk) {
-    try {
-      shard.execute(() -> shard.endWalk(walk));
-    } catch (RejectedExecutionException _) {
-      // The shard has stopped, and the walk with it.
-    }
   }
 
   private static <T> T ask(Shard shard, Duration atMost, Supplier<T> question)

@@ -3,7 +3,6 @@ package org.beaconrelay.server;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.protocol.InfoHash;
@@ -78,14 +77,9 @@ public final class ReplicaLinks {
         .collect(Collectors.groupingBy(this::owner))
         .forEach(
             (shard, some) -> {
-              try {
-                for (int from = 0; from < some.size(); from += BATCH) {
-                  List<RemoteBridge> batch =
-                      some.subList(from, Math.min(some.size(), from + BATCH));
-                  shard.executeInTurn(() -> change.accept(shard.remote(), batch));
-                }
-              } catch (RejectedExecutionException _) {
-                // The relay has stopped.
+              for (int from = 0; from < some.size(); from += BATCH) {
+                List<RemoteBridge> batch = some.subList(from, Math.min(some.size(), from + BATCH));
+                shard.executeInTurn(() -> change.accept(shard.remote(), batch));
               }
             });
   }

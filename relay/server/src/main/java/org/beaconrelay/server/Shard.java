@@ -195,9 +195,18 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     io.loop().execute(action);
   }
 
-  /// Like [#execute], for many actions: see [Turns].
+  /// Like [#execute], but a shard that has stopped drops the action: it has closed all its links.
+  void executeUnlessStopped(Runnable action) {
+    try {
+      execute(action);
+    } catch (RejectedExecutionException _) {
+      // Nothing is left to act on.
+    }
+  }
+
+  /// Like [#executeUnlessStopped], for many actions: see [Turns].
   void executeInTurn(Runnable action) {
-    turns.execute(action);
+    executeUnlessStopped(() -> turns.add(action));
   }
 
   /// Any thread.
@@ -293,11 +302,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     owner.execute(
         () -> {
           BridgeList list = owner.bridgesOf(key);
-          try {
-            execute(() -> answer.accept(list));
-          } catch (RejectedExecutionException _) {
-            // The relay has stopped, and has closed the link.
-          }
+          executeUnlessStopped(() -> answer.accept(list));
         });
   }
 

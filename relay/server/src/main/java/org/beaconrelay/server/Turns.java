@@ -7,25 +7,21 @@ import org.beaconrelay.server.transport.EventLoop;
 /// A queue of actions for an event loop. The loop runs them in order, and serves its descriptors
 /// between them. With [EventLoop#execute], many actions would run without a break.
 ///
-/// **Thread:** any.
+/// **Thread:** the loop's.
 final class Turns {
   private final EventLoop loop;
 
-  /// Belongs to the loop's thread.
   private final Queue<Runnable> waiting = new ArrayDeque<>();
 
   Turns(EventLoop loop) {
     this.loop = loop;
   }
 
-  void execute(Runnable action) {
-    loop.execute(
-        () -> {
-          if (waiting.isEmpty()) {
-            loop.executeAfterPoll(this::runSome);
-          }
-          waiting.add(action);
-        });
+  void add(Runnable action) {
+    if (waiting.isEmpty()) {
+      loop.executeAfterPoll(this::runSome);
+    }
+    waiting.add(action);
   }
 
   private void runSome() {
