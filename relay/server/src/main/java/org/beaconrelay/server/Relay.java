@@ -378,13 +378,9 @@ public final class Relay implements AutoCloseable {
     return CaRanking.of(sources, limit, onEach);
   }
 
-  /// The named teams, in the order of their names. It asks no event loop.
-  public List<TeamStatus> teams() {
-    return tools.teams().status();
-  }
-
-  /// Like [#teams], but it reads one team at a time. A copy of a long list would outlive the young
-  /// generation, and its collection would pause the event loops.
+  /// The named teams, in the order of their names. It asks no event loop, and reads one team at a
+  /// time: a copy of a long list would outlive the young generation, and its collection would pause
+  /// the event loops.
   public Stream<TeamStatus> eachTeam() {
     return tools.teams().eachStatus();
   }

@@ -63,7 +63,7 @@ final class TeamsIT {
   }
 
   private static TeamStatus team(TestRelay relay) {
-    return relay.relay().teams().getFirst();
+    return relay.relay().eachTeam().findFirst().orElseThrow();
   }
 
   /// Links, waiting bridges, waiting brokers and pairs.

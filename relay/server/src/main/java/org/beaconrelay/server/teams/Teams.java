@@ -160,12 +160,7 @@ public final class Teams {
 
   // ---- status and log
 
-  /// The named teams, in the order of their names.
-  public List<TeamStatus> status() {
-    return eachStatus().toList();
-  }
-
-  /// The same, read one at a time.
+  /// The named teams, in the order of their names, read one at a time.
   public Stream<TeamStatus> eachStatus() {
     return named.entrySet().stream().map(team -> team.getValue().status(team.getKey()));
   }

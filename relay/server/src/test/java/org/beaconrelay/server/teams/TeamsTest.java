@@ -91,7 +91,7 @@ final class TeamsTest {
       recent.leave(hash, team);
     }
 
-    assertThat(teams.status().getFirst().pairs()).isZero();
+    assertThat(teams.eachStatus().toList().getFirst().pairs()).isZero();
     assertThat(recent.forget()).isFalse();
   }
 
@@ -103,7 +103,7 @@ final class TeamsTest {
     TeamSettings capped = new TeamSettings(null, 1024, 0);
     teams.useList(Map.of(one, capped, other, capped));
     assertThat(teams.enter(one)).isNotSameAs(teams.enter(other));
-    assertThat(teams.status()).isEmpty();
+    assertThat(teams.eachStatus().toList()).isEmpty();
   }
 
   @Test
@@ -123,7 +123,7 @@ final class TeamsTest {
       teams.useList(list);
 
       Map<InfoHash, TeamSettings> found = new HashMap<>();
-      for (TeamStatus team : teams.status()) {
+      for (TeamStatus team : teams.eachStatus().toList()) {
         assertThat(team.hashes()).isNotEmpty();
         team.hashes().forEach(hash -> assertThat(found.put(hash, team.settings())).isNull());
       }
