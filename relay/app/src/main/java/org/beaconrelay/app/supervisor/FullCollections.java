@@ -1,7 +1,6 @@
 package org.beaconrelay.app.supervisor;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.beaconrelay.base.threads.Failures;
 
@@ -39,15 +38,12 @@ public final class FullCollections {
     FullCollections collections =
         new FullCollections(
             jvm.maxMemory(), () -> jvm.totalMemory() - jvm.freeMemory(), allowedBytes, System::gc);
-    Thread.ofPlatform()
-        .daemon()
-        .name("beacon-heap")
-        .start(Failures.retrying(collections::collectRegularly));
+    Failures.startDaemon("beacon-heap", collections::collectRegularly);
   }
 
-  private void collectRegularly() {
+  private void collectRegularly() throws InterruptedException {
     while (true) {
-      LockSupport.parkNanos(INTERVAL.toNanos());
+      Thread.sleep(INTERVAL);
       collectIfDue();
     }
   }

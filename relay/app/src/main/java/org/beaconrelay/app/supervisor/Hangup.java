@@ -42,10 +42,7 @@ public final class Hangup {
       Signals.handle("HUP", reload);
     } else {
       Signals.handle("HUP", () -> stopOrReload(terminal));
-      Thread.ofPlatform()
-          .daemon()
-          .name("beacon-terminal")
-          .start(Failures.retrying(() -> watch(terminal)));
+      Failures.startDaemon("beacon-terminal", () -> watch(terminal));
     }
   }
 

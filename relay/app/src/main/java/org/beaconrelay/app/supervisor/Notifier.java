@@ -46,10 +46,8 @@ public final class Notifier {
     ready = true;
     Duration timeout = watchdogTimeout(terminal.environment());
     if (socket != null && timeout.isPositive()) {
-      Thread.ofPlatform()
-          .daemon()
-          .name("beacon-watchdog")
-          .start(Failures.retrying(() -> keepAlive(Spans.dividedBy(timeout, 2), liveness)));
+      Failures.startDaemon(
+          "beacon-watchdog", () -> keepAlive(Spans.dividedBy(timeout, 2), liveness));
     }
   }
 
@@ -120,18 +118,14 @@ public final class Notifier {
         : Duration.ZERO;
   }
 
-  private void keepAlive(Duration interval, Liveness liveness) {
-    try {
-      while (ready) {
-        if (liveness.responds(interval)) {
-          send("WATCHDOG=1");
-        } else if (ready) {
-          terminal.complain("an event loop does not respond; systemd restarts the service");
-        }
-        Thread.sleep(interval);
+  private void keepAlive(Duration interval, Liveness liveness) throws InterruptedException {
+    while (ready) {
+      if (liveness.responds(interval)) {
+        send("WATCHDOG=1");
+      } else if (ready) {
+        terminal.complain("an event loop does not respond; systemd restarts the service");
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Thread.sleep(interval);
     }
   }
 }

@@ -102,7 +102,7 @@ public final class Reloader {
   /// Looks for changes, and reads all files on SIGHUP, until the process ends.
   public void start(List<FileWatch> files) {
     watches = List.copyOf(files);
-    Thread.ofPlatform().daemon().name("beacon-files").start(Failures.retrying(this::run));
+    Failures.startDaemon("beacon-files", this::run);
   }
 
   /// Answers `systemctl reload` from now on. Call it before systemd learns that this process is
@@ -171,22 +171,18 @@ public final class Reloader {
     return all().stream().flatMap(watch -> watch.files().stream()).toList();
   }
 
-  private void run() {
+  private void run() throws InterruptedException {
     // Java opens a jar when it first looks there, and never tries again. Later, descriptors can be
     // used up, or an upgrade can have replaced the file.
     ClassLoader.getSystemResource("no/such/resource");
-    try {
-      while (true) {
-        // A signal during a take-over waits until that is complete.
-        if (inCharge.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS) && Hangup.await(INTERVAL)) {
-          readAll();
-        } else {
-          mounts.look(files());
-          all().forEach(FileWatch::look);
-        }
+    while (true) {
+      // A signal during a take-over waits until that is complete.
+      if (inCharge.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS) && Hangup.await(INTERVAL)) {
+        readAll();
+      } else {
+        mounts.look(files());
+        all().forEach(FileWatch::look);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

@@ -215,7 +215,7 @@ public final class TakeOverListener {
     admin = adminPort;
     endSharing();
     endUnwanted();
-    Thread.ofPlatform().daemon().name("beacon-successor").start(Failures.retrying(this::run));
+    Failures.startDaemon("beacon-successor", this::run);
   }
 
   /// Stops the earlier processes that give access which this one does not give. Call it after each
@@ -249,25 +249,21 @@ public final class TakeOverListener {
     }
   }
 
-  private void run() {
-    try {
-      while (!isReplaced && mayLive()) {
-        earlier.endHung(role, terminal);
-        restoreFile();
-        awaitSuccessor();
-        remove(startingFile); // only now, because a signal to `serve` can have been on its way
-      }
-      if (listener != null) {
-        listener.close();
-        listener = null;
-      }
-      while (isReplaced && !service.hasFinished() && mayLive()) {
-        Thread.sleep(CHECK_INTERVAL);
-      }
-      System.exit(0); // which ends the connections that are left
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void run() throws InterruptedException {
+    while (!isReplaced && mayLive()) {
+      earlier.endHung(role, terminal);
+      restoreFile();
+      awaitSuccessor();
+      remove(startingFile); // only now, because a signal to `serve` can have been on its way
     }
+    if (listener != null) {
+      listener.close();
+      listener = null;
+    }
+    while (isReplaced && !service.hasFinished() && mayLive()) {
+      Thread.sleep(CHECK_INTERVAL);
+    }
+    System.exit(0); // which ends the connections that are left
   }
 
   /// The next process deletes the file just before it takes over. If it dies between the two, later

@@ -49,10 +49,7 @@ final class ServiceOutput extends OutputStream {
     ServiceOutput output = new ServiceOutput(target, dropNotice);
     OPEN.add(output);
     // Now, because the first line can be about a lack of threads.
-    Thread.ofPlatform()
-        .daemon()
-        .name("beacon-output")
-        .start(Failures.retrying(output::writeQueued));
+    Failures.startDaemon("beacon-output", output::writeQueued);
     return new PrintStream(output, true, replaced.charset());
   }
 
@@ -97,14 +94,12 @@ final class ServiceOutput extends OutputStream {
     notifyAll();
   }
 
-  private void writeQueued() {
+  private void writeQueued() throws InterruptedException {
     while (true) {
       try {
         target.write(next());
       } catch (IOException _) {
         drop(); // the disk is full, or the reader has closed the pipe
-      } catch (InterruptedException _) {
-        return; // nothing interrupts this thread
       }
     }
   }

@@ -18,7 +18,25 @@ public final class Failures {
     }
   }
 
+  /// The work of a long-lived thread, which an interrupt ends.
+  public interface Work {
+    void run() throws InterruptedException;
+  }
+
   private Failures() {}
+
+  /// Starts a platform thread that is a daemon, and is [#retrying] its work.
+  public static void startDaemon(String name, Work work) {
+    Runnable untilInterrupted =
+        () -> {
+          try {
+            work.run();
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          }
+        };
+    Thread.ofPlatform().daemon().name(name).start(retrying(untilInterrupted));
+  }
 
   /// Wraps the work of a long-lived thread, so that it begins again a second after each failure. An
   /// interrupt during that pause ends it.

@@ -78,18 +78,14 @@ public final class AdminPort implements Closeable {
     boolean isFirst = pages == null;
     pages = next;
     if (isFirst) {
-      Thread.ofPlatform().daemon().name("beacon-admin").start(Failures.retrying(this::acceptAll));
+      Failures.startDaemon("beacon-admin", this::acceptAll);
     }
   }
 
-  private void acceptAll() {
-    try {
-      while (!listener.isClosed()) {
-        slots.acquire();
-        accept();
-      }
-    } catch (InterruptedException _) {
-      // Stop accepting.
+  private void acceptAll() throws InterruptedException {
+    while (!listener.isClosed()) {
+      slots.acquire();
+      accept();
     }
   }
 
