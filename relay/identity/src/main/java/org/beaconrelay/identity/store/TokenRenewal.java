@@ -76,10 +76,7 @@ final class TokenRenewal {
 
   void start() {
     // A virtual thread would queue behind all handshakes.
-    Thread.ofPlatform()
-        .daemon()
-        .name("beacon-store-token")
-        .start(Failures.retrying(this::runRegularly));
+    Failures.startDaemon("beacon-store-token", this::runRegularly);
   }
 
   private void runRegularly() {

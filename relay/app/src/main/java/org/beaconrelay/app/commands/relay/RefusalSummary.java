@@ -45,10 +45,7 @@ final class RefusalSummary {
 
   /// Starts a thread that checks every few seconds, until the process ends.
   void start() {
-    Thread.ofPlatform()
-        .daemon()
-        .name("beacon-refusals")
-        .start(Failures.retrying(this::checkRegularly));
+    Failures.startDaemon("beacon-refusals", this::checkRegularly);
   }
 
   private void checkRegularly() {
