@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-protocol</artifactId>
     </dependency>
     <dependency>

@@ -73,7 +73,7 @@ final class ArchitectureTest {
           server.transport: server.linux watch protocol netty
           server.metrics:
           server.linux: watch
-          cluster: server server.replicas server.rendezvous protocol
+          cluster: server server.replicas server.rendezvous base.. protocol
 
           base.text: jackson
           base.threads:

@@ -19,7 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
+import org.beaconrelay.base.text.Messages;
+import org.beaconrelay.base.threads.Failures;
+import org.beaconrelay.base.threads.Waits;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.ReplicaLinks;
@@ -47,7 +49,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
 
   private final ClusterSettings settings;
   private final ReplicaLinks links;
-  private final ClusterObserver observer;
+  private final Messages log;
   private final MemberProblems problems;
   private final ServerSocket server;
   private final Hello own;
@@ -71,22 +73,18 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   private volatile Map<MemberName, List<InetSocketAddress>> named = Map.of();
   private volatile boolean closed;
 
-  private Cluster(
-      ServerSocket server,
-      ClusterSettings settings,
-      ReplicaLinks links,
-      ClusterObserver observer,
-      UnaryOperator<Runnable> retrying) {
+  private Cluster(ServerSocket server, ClusterSettings settings, ReplicaLinks links, Messages log) {
     this.server = server;
     this.settings = settings;
     this.links = links;
-    this.observer = observer;
-    this.problems = new MemberProblems(observer);
+    this.log = log;
+    this.problems = new MemberProblems(log);
     long id = new SecureRandom().nextLong();
     this.own =
         new Hello(settings.requireProof(), server.getLocalPort(), links.hopAddress().getPort(), id);
     this.members = new Members(id);
-    this.search = Thread.ofVirtual().name("beacon-cluster").unstarted(retrying.apply(this::search));
+    this.search =
+        Thread.ofVirtual().name("beacon-cluster").unstarted(Failures.retrying(this::search));
   }
 
   /// Opens the port for other members. Call it before the relay starts, so that a port in use is
@@ -106,16 +104,11 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   ///
   /// @param server accepts their connections
   /// @param links the links of the relay
-  /// @param retrying makes the work of a thread begin again after a failure
   public static Cluster start(
-      ServerSocket server,
-      ClusterSettings settings,
-      ReplicaLinks links,
-      ClusterObserver observer,
-      UnaryOperator<Runnable> retrying) {
-    Cluster cluster = new Cluster(server, settings, links, observer, retrying);
+      ServerSocket server, ClusterSettings settings, ReplicaLinks links, Messages log) {
+    Cluster cluster = new Cluster(server, settings, links, log);
     links.offers().setListener(cluster);
-    Thread.ofVirtual().name("beacon-cluster-accept").start(retrying.apply(cluster::accept));
+    Thread.ofVirtual().name("beacon-cluster-accept").start(Failures.retrying(cluster::accept));
     cluster.search.start();
     return cluster;
   }
@@ -123,27 +116,22 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   // ---- connect to members
 
   private void search() {
-    try {
-      while (true) {
-        named = MemberAddresses.of(settings);
-        Set<InetSocketAddress> addresses = new LinkedHashSet<>();
-        named.values().forEach(addresses::addAll);
-        found.keySet().retainAll(addresses);
-        for (InetSocketAddress address : addresses) {
-          if (!isFound(address) && dialling.add(address)) {
-            try {
-              startThread(() -> dial(address));
-            } catch (OutOfMemoryError noThread) {
-              dialling.remove(address);
-              throw noThread;
-            }
+    do {
+      named = MemberAddresses.of(settings);
+      Set<InetSocketAddress> addresses = new LinkedHashSet<>();
+      named.values().forEach(addresses::addAll);
+      found.keySet().retainAll(addresses);
+      for (InetSocketAddress address : addresses) {
+        if (!isFound(address) && dialling.add(address)) {
+          try {
+            startThread(() -> dial(address));
+          } catch (OutOfMemoryError noThread) {
+            dialling.remove(address);
+            throw noThread;
           }
         }
-        Thread.sleep(LOOKUP_INTERVAL);
       }
-    } catch (InterruptedException _) {
-      // Closed.
-    }
+    } while (Waits.sleep(LOOKUP_INTERVAL)); // close() interrupts it
   }
 
   /// Whether the address has led to this member, or to one that is connected.
@@ -192,7 +180,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
         admit(socket);
         startThread(() -> welcome(socket));
       } catch (IOException _) {
-        pause(ACCEPT_PAUSE); // closed, or out of descriptors
+        Waits.sleep(ACCEPT_PAUSE); // closed, or out of descriptors
       }
     }
   }
@@ -203,14 +191,6 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
       ownAddresses.add(connection.ownAddress());
     }
     return new ReplicaSession(connection, links);
-  }
-
-  private static void pause(Duration time) {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /// Each message wakes a thread, which costs several times as much CPU with virtual threads.
@@ -272,15 +252,19 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     String why = "this replica has had an error";
     try {
       if (unused == null) {
-        observer.onJoined(Addresses.format(session.address()), members.count());
+        log.inform(
+            "cluster: replica %s has joined: replicas=%d"
+                .formatted(Addresses.format(session.address()), members.count()));
       }
       startThread(session::send);
       why = session.receive();
     } finally { // a member that stays listed is never dialled again
       listeners.remove(session);
-      pause(REPLACEMENT_TIME);
+      Waits.sleep(REPLACEMENT_TIME);
       if (members.remove(session) && !closed) {
-        observer.onLeft(Addresses.format(session.address()), members.count(), why);
+        log.warn(
+            "cluster: replica %s is gone: %s: replicas=%d"
+                .formatted(Addresses.format(session.address()), why, members.count()));
       }
     }
   }

@@ -1,8 +1,6 @@
 package org.beaconrelay.cluster;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -15,14 +13,8 @@ import java.util.function.Supplier;
 public record ClusterSettings(
     InetSocketAddress listen,
     List<MemberName> members,
-    Resolver resolver,
     Supplier<ClusterTls> tls,
     boolean requireProof) {
-
-  /// Finds the addresses of a name. Blocks.
-  public interface Resolver {
-    List<InetAddress> resolve(String host) throws UnknownHostException;
-  }
 
   /// A host name or address, and the port of its cluster.
   ///

@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.base.net.HostNames;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 
 /// Resolves the names of the members. A name can have the addresses of several.
@@ -21,7 +22,7 @@ final class MemberAddresses {
       try {
         addresses.put(
             name,
-            settings.resolver().resolve(name.host()).stream()
+            HostNames.lookUpOrLast(name.host()).stream()
                 .map(address -> new InetSocketAddress(address, name.port()))
                 .toList());
       } catch (UnknownHostException _) {

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.beaconrelay.base.text.Messages;
 import org.beaconrelay.server.Addresses;
 
 /// Reports each problem with a member once, until the member connects. An unreachable member is
@@ -13,13 +14,13 @@ import org.beaconrelay.server.Addresses;
 final class MemberProblems {
   private static final long TOLERATED_NS = Duration.ofSeconds(5).toNanos();
 
-  private final ClusterObserver observer;
+  private final Messages log;
   private final Map<InetSocketAddress, Problem> problems = new HashMap<>();
 
   private record Problem(long sinceNs, String reported, String latest) {}
 
-  MemberProblems(ClusterObserver observer) {
-    this.observer = observer;
+  MemberProblems(Messages log) {
+    this.log = log;
   }
 
   void unreachable(InetSocketAddress member, String why) {
@@ -40,7 +41,7 @@ final class MemberProblems {
         return;
       }
     }
-    observer.onProblem(Addresses.format(member), why);
+    log.warn("cluster: replica %s: %s".formatted(Addresses.format(member), why));
   }
 
   /// Why there is no connection to a member.

@@ -12,7 +12,6 @@ import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.app.values.MemberNames;
-import org.beaconrelay.base.net.HostNames;
 import org.beaconrelay.cluster.ClusterSettings;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +46,7 @@ record CheckedCluster(ClusterSettings settings, ClusterIdentity identity) {
     return isLastPort || members.isEmpty() || identity == null
         ? null
         : new CheckedCluster(
-            new ClusterSettings(listen, members, HostNames::lookUpOrLast, identity, requireProof),
-            identity);
+            new ClusterSettings(listen, members, identity, requireProof), identity);
   }
 
   private static List<MemberName> members(ClusterConfig config, int port, Findings findings) {

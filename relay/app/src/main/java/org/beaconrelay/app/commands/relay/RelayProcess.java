@@ -210,12 +210,7 @@ public final class RelayProcess {
     adminPort = takeOver.complete();
     if (checked.cluster() != null && clusterPort != null) {
       cluster =
-          Cluster.start(
-              clusterPort,
-              checked.cluster().settings(),
-              relay.replicas(),
-              new ClusterMessages(terminal),
-              Failures::retrying);
+          Cluster.start(clusterPort, checked.cluster().settings(), relay.replicas(), terminal);
       ClusterIdentity identity = checked.cluster().identity();
       Thread.startVirtualThread(
           () ->
