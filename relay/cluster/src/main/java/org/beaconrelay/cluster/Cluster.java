@@ -90,14 +90,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   /// Opens the port for other members. Call it before the relay starts, so that a port in use is
   /// reported in time.
   public static ServerSocket listen(InetSocketAddress address) throws IOException {
-    ServerSocket server = new ServerSocket();
-    try {
-      server.bind(address);
-      return server;
-    } catch (IOException e) {
-      server.close();
-      throw e;
-    }
+    return new ServerSocket(address.getPort(), /* backlog= */ 0, address.getAddress());
   }
 
   /// Joins the other members.
