@@ -11,8 +11,8 @@ import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.beaconrelay.base.pki.ChainCheck;
+import org.beaconrelay.base.pki.TrustAnchors;
 import org.beaconrelay.base.pki.Validity;
-import org.beaconrelay.endpoint.tls.TrustAnchors;
 import org.jspecify.annotations.Nullable;
 
 /// The trust manager for one handshake with a service. It rejects a certificate that is expired or

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.beaconrelay.base.pki.ChainCheck;
 import org.beaconrelay.base.pki.Sha256;
+import org.beaconrelay.base.pki.TrustAnchors;
 import org.beaconrelay.base.pki.Validity;
 import org.beaconrelay.base.text.Quoted;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package org.beaconrelay.endpoint.tls;
+package org.beaconrelay.base.pki;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
