@@ -3,24 +3,20 @@ package org.beaconrelay.cluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.beaconrelay.base.pki.TrustAnchors;
 
 /// Mutual TLS 1.3 between members.
 ///
@@ -39,11 +35,8 @@ public final class ClusterTls {
       "speaks an unknown protocol: check that it is a replica, and its version";
   private static final String NO_PROTOCOL_ALERT = "no_application_protocol";
 
-  /// The type of a DNS name in [X509Certificate#getSubjectAlternativeNames].
-  private static final int DNS_NAME = 2;
-
   private final KeyManager[] keys;
-  private final TrustManager[] trust;
+  private final X509TrustManager trust;
   private final Set<String> names;
   private final Instant expires;
   private final List<X509Certificate> authorities;
@@ -54,20 +47,20 @@ public final class ClusterTls {
   public ClusterTls(KeyManager key, X509Certificate certificate, List<X509Certificate> authorities)
       throws GeneralSecurityException {
     this.expires = certificate.getNotAfter().toInstant();
-    this.names = dnsNames(certificate);
+    this.names = TrustAnchors.dnsNames(certificate);
     if (names.isEmpty()) {
       throw new GeneralSecurityException(
           "it has no DNS name (subjectAltName). All replicas need one in common");
     }
     this.authorities = List.copyOf(authorities);
     this.keys = new KeyManager[] {key};
-    this.trust = trust(authorities).getTrustManagers();
+    this.trust = TrustAnchors.managerOf(authorities);
   }
 
   SSLContext newContext() throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(keys, trust, null);
+      context.init(keys, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("TLS cannot use the certificate of this replica: " + e.getMessage(), e);
@@ -84,41 +77,13 @@ public final class ClusterTls {
     return authorities;
   }
 
-  private static TrustManagerFactory trust(List<X509Certificate> authorities)
-      throws GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    try {
-      store.load(null, null);
-    } catch (IOException e) {
-      throw new AssertionError("an empty store is not read", e);
-    }
-    for (int i = 0; i < authorities.size(); i++) {
-      store.setCertificateEntry("authority " + i, authorities.get(i));
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    return factory;
-  }
-
-  private static Set<String> dnsNames(X509Certificate certificate)
-      throws CertificateParsingException {
-    Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-    return all == null
-        ? Set.of()
-        : all.stream()
-            .filter(name -> name.getFirst().equals(DNS_NAME))
-            .map(name -> ((String) name.get(1)).toLowerCase(Locale.ROOT))
-            .collect(Collectors.toUnmodifiableSet());
-  }
-
   /// Whether a member that has shown these certificates would be accepted now.
   boolean accepts(List<X509Certificate> chain) {
     X509Certificate other = chain.getFirst();
     try {
-      ((X509TrustManager) trust[0])
-          .checkClientTrusted(
-              chain.toArray(X509Certificate[]::new), other.getPublicKey().getAlgorithm());
-      return dnsNames(other).stream().anyMatch(names::contains);
+      trust.checkClientTrusted(
+          chain.toArray(X509Certificate[]::new), other.getPublicKey().getAlgorithm());
+      return TrustAnchors.dnsNames(other).stream().anyMatch(names::contains);
     } catch (CertificateException _) {
       return false; // its next handshake reports the reason
     }
@@ -142,7 +107,7 @@ public final class ClusterTls {
     shakeHands(tls);
     X509Certificate other = (X509Certificate) tls.getSession().getPeerCertificates()[0];
     try {
-      if (dnsNames(other).stream().noneMatch(names::contains)) {
+      if (TrustAnchors.dnsNames(other).stream().noneMatch(names::contains)) {
         throw new UnfitMemberException(
             "has a certificate without the DNS name %s, which members of this cluster have"
                 .formatted(String.join(" or ", names)));

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLEngine;
@@ -23,9 +26,13 @@ public final class TrustAnchors {
 
   /// A trust manager that accepts the chains of these CAs, and no others.
   public static X509ExtendedTrustManager managerOf(List<X509Certificate> authorities)
-      throws GeneralSecurityException, IOException {
+      throws GeneralSecurityException {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
+    try {
+      store.load(null, null);
+    } catch (IOException e) {
+      throw new AssertionError("an empty store is not read", e);
+    }
     for (int i = 0; i < authorities.size(); i++) {
       store.setCertificateEntry("authority " + i, authorities.get(i));
     }
@@ -67,11 +74,19 @@ public final class TrustAnchors {
       throws CertificateException {
     String host = written.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     String wildcard = host.replaceFirst("^[^.]+(?=\\.[^.]+\\.)", "*");
+    Set<String> names = dnsNames(certificate);
+    return names.contains(host) || names.contains(wildcard);
+  }
+
+  /// The DNS names in subjectAltName, in lower case.
+  public static Set<String> dnsNames(X509Certificate certificate)
+      throws CertificateParsingException {
     Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-    return names != null
-        && names.stream()
+    return names == null
+        ? Set.of()
+        : names.stream()
             .filter(name -> name.getFirst().equals(DNS_NAME))
             .map(name -> String.valueOf(name.get(1)).toLowerCase(Locale.ROOT))
-            .anyMatch(name -> name.equals(host) || name.equals(wildcard));
+            .collect(Collectors.toUnmodifiableSet());
   }
 }

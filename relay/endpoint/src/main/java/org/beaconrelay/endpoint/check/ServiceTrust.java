@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.check;
 
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -34,7 +33,7 @@ final class ServiceTrust extends ChainCheck {
       throws CertificateException {
     try {
       return TrustAnchors.managerOf(anchors);
-    } catch (IOException | GeneralSecurityException e) {
+    } catch (GeneralSecurityException e) {
       throw new CertificateException("cannot use the CA certificates: " + e.getMessage(), e);
     }
   }
