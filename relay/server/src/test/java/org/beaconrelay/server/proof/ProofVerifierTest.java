@@ -245,7 +245,9 @@ final class ProofVerifierTest {
   @Tag("slow")
   void takesPssOfACaWithAStrongDigest(String digest, ProofVerdict expected) throws Exception {
     TestProver prover =
-        prover(ca -> ca.keyType = KeyType.RSA_2048, leaf -> leaf.pssDigest = digest);
+        prover(
+            ca -> ca.keyType = KeyType.RSA_2048,
+            leaf -> leaf.signatureAlgorithm = digest.replace("-", "") + "withRSAandMGF1");
     assertThat(verdictOn(prover)).isEqualTo(expected);
   }
 

@@ -159,7 +159,10 @@ public final class ProofFuzz {
     for (KeyType type : List.of(KeyType.P256, KeyType.P384, KeyType.ED25519, KeyType.RSA_2048)) {
       seeds.add(seed(wanted -> wanted.keyType = type, wanted -> wanted.keyType = type));
     }
-    seeds.add(seed(ca -> ca.keyType = KeyType.RSA_2048, leaf -> leaf.pssDigest = "SHA-256"));
+    seeds.add(
+        seed(
+            ca -> ca.keyType = KeyType.RSA_2048,
+            leaf -> leaf.signatureAlgorithm = "SHA256withRSAandMGF1"));
     seeds.add(
         seed(
             ca -> ca.keyUsage = 0,
