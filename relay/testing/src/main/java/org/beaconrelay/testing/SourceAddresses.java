@@ -1,11 +1,9 @@
 package org.beaconrelay.testing;
 
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Provides unused loopback source addresses, so that tests do not reach limits by address or run
@@ -25,16 +23,9 @@ public final class SourceAddresses {
   public static InetSocketAddress next() {
     int index = count.getAndIncrement();
     int network = index / PER_NETWORK;
-    byte[] address = {
-      127,
-      (byte) (1 + network / PER_NETWORK),
-      (byte) (network % PER_NETWORK),
-      (byte) (1 + index % PER_NETWORK)
-    };
-    try {
-      return new InetSocketAddress(InetAddress.getByAddress(address), 0);
-    } catch (UnknownHostException e) {
-      throw new UncheckedIOException(e);
-    }
+    String host =
+        "127.%s.%s.%s"
+            .formatted(1 + network / PER_NETWORK, network % PER_NETWORK, 1 + index % PER_NETWORK);
+    return new InetSocketAddress(InetAddress.ofLiteral(host), 0);
   }
 }
