@@ -10,12 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.beaconrelay.base.pki.Sha256;
 
 /// One SHA-256 for all code of a package: the hash of the lines which sha256sum(1) prints for its
 /// files, in the order of their names. So anyone can compute it without running Beacon.
@@ -55,12 +55,11 @@ final class ProgramHash {
       }
     }
     names.sort(null);
-    MessageDigest lines = sha256();
+    StringBuilder lines = new StringBuilder();
     for (Path name : names) {
-      lines.update(
-          line(ofFile(root.resolve(name)), name.toString()).getBytes(StandardCharsets.UTF_8));
+      lines.append(line(ofFile(root.resolve(name)), name.toString()));
     }
-    return HexFormat.of().formatHex(lines.digest());
+    return Sha256.hex(lines.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /// Escapes as sha256sum does, so that no name can pass for the line of another file.
@@ -70,7 +69,7 @@ final class ProgramHash {
   }
 
   private static String ofFile(Path file) throws IOException {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     try (InputStream content = Files.newInputStream(file)) {
       content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     }
@@ -79,13 +78,5 @@ final class ProgramHash {
 
   private static Path parentOf(Path path) {
     return Objects.requireNonNull(path.getParent(), "only the root has no parent");
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-256", e);
-    }
   }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.log.LinkField;
 import org.beaconrelay.app.log.Totals;
+import org.beaconrelay.base.pki.Sha256;
 
 /// The records of links that a report has counted, so that it counts none twice.
 ///
@@ -25,20 +25,12 @@ final class SeenLinks {
   /// two of them are equal in one of 100 million reports.
   private final Map<Long, Fingerprints> byMinute = new HashMap<>();
 
-  private final MessageDigest digest;
+  private final MessageDigest digest = Sha256.newDigest();
 
   /// Stands for the last unique line, and all lines since then.
   private String place = "0";
 
   private int logs;
-
-  SeenLinks() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-256", e);
-    }
-  }
 
   /// @return false if it is a repetition
   boolean add(Instant closed, Map<String, String> fields) {
