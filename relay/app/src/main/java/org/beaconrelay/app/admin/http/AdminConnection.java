@@ -77,7 +77,8 @@ final class AdminConnection {
           new BufferedOutputStream(new CountedOutput(socket.getOutputStream(), sentBytes));
       serve(socket.getInputStream(), out);
       socket.shutdownOutput();
-      discard(socket.getInputStream());
+      socket.setSoTimeout(DISCARD_MS);
+      byte[] _ = socket.getInputStream().readNBytes(DISCARD_BYTES);
     } catch (IOException _) {
       // The client has disconnected or was too slow.
     } finally {
@@ -150,9 +151,10 @@ final class AdminConnection {
       // write one, so its addresses count for nothing.
       ProxyHeader proxy = ProxyHeader.of(head, length);
       int start = proxy instanceof ProxyHeader.Complete complete ? complete.length() : 0;
-      int end = proxy instanceof ProxyHeader.Incomplete ? -1 : endOf(head, start, length);
+      String text = new String(head, start, length - start, ISO_8859_1);
+      int end = proxy instanceof ProxyHeader.Incomplete ? -1 : text.indexOf("\r\n\r\n");
       if (end >= 0) {
-        return new Head(new String(head, start, end - start, ISO_8859_1), start > 0);
+        return new Head(text.substring(0, end + 2), start > 0);
       }
       if (length == head.length) {
         throw new BadRequestException(431, "request header too large: at most 8 KiB");
@@ -165,27 +167,6 @@ final class AdminConnection {
         throw new BadRequestException(400, "incomplete request header");
       }
       length += count;
-    }
-  }
-
-  /// Index of the empty line, or -1.
-  private static int endOf(byte[] head, int start, int length) {
-    for (int i = start; i + 3 < length; i++) {
-      if (head[i] == '\r' && head[i + 1] == '\n' && head[i + 2] == '\r' && head[i + 3] == '\n') {
-        return i + 2;
-      }
-    }
-    return -1;
-  }
-
-  private void discard(InputStream in) throws IOException {
-    socket.setSoTimeout(DISCARD_MS);
-    byte[] buffer = new byte[4096];
-    int discarded = 0;
-    int count = 0;
-    while (count >= 0 && discarded < DISCARD_BYTES) {
-      count = in.read(buffer);
-      discarded += count;
     }
   }
 
