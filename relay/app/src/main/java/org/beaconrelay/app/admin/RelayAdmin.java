@@ -58,12 +58,12 @@ public final class RelayAdmin extends ServiceAdmin {
     this.teams = new TeamSeries(relay::eachTeam);
     DisclosurePage disclosure = new DisclosurePage(relay::forEachLink, facts.log()::unwritten);
     HeldRows held = new HeldRows(relay, facts);
-    addRoute(
+    add(
         "/disclose",
         request -> request.query().equals("all") ? disclosure.all(held) : disclosure.answer());
-    add("/pseudonyms", () -> disclosure.pseudonyms(relay::pseudonym));
+    add("/pseudonyms", _ -> disclosure.pseudonyms(relay::pseudonym));
     add("/traffic", List.of(Selection.Order.BYTES), this::trafficPage);
-    add("/explain", new TrustModelPage(relay, facts)::answer);
+    add("/explain", _ -> new TrustModelPage(relay, facts).answer());
   }
 
   private Census counts() throws TimeoutException, InterruptedException {

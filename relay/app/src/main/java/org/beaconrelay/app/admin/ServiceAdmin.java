@@ -22,17 +22,12 @@ import org.beaconrelay.app.version.BuildInfo;
 /// **Thread:** any.
 public abstract class ServiceAdmin {
 
-  /// A page without parameters.
-  interface Page {
-    Response answer() throws InterruptedException;
-  }
-
   /// A page with the rows that the query of the request selects.
   interface Listing {
     Response answer(Selection selection) throws InterruptedException, TimeoutException;
   }
 
-  /// A page that reads its request itself.
+  /// A page of the admin port.
   interface Route {
     Response answer(AdminRequest request) throws InterruptedException;
   }
@@ -47,21 +42,16 @@ public abstract class ServiceAdmin {
   ServiceAdmin(BuildInfo build, int openFiles) {
     this.build = build;
     this.openFiles = openFiles;
-    add("/", this::home);
-    add("/livez", () -> probe(isStuck() ? List.of(SelfAudit.EVENT_LOOP_HANGS) : List.of()));
-    add("/readyz", () -> probe(notReadyReasons()));
-    add("/metrics", this::metrics);
-    add("/status", this::json);
-    add("/status.txt", this::text);
+    add("/", _ -> home());
+    add("/livez", _ -> probe(isStuck() ? List.of(SelfAudit.EVENT_LOOP_HANGS) : List.of()));
+    add("/readyz", _ -> probe(notReadyReasons()));
+    add("/metrics", _ -> metrics());
+    add("/status", _ -> json());
+    add("/status.txt", _ -> text());
   }
 
   /// Call it only before the start.
-  final void add(String path, Page page) {
-    pages.put(path, _ -> page.answer());
-  }
-
-  /// Call it only before the start.
-  final void addRoute(String path, Route route) {
+  final void add(String path, Route route) {
     pages.put(path, route);
   }
 
