@@ -12,6 +12,7 @@ import java.util.function.Function;
 import org.beaconrelay.app.commands.prove.RelayRun;
 import org.beaconrelay.app.log.JsonLine;
 import org.beaconrelay.app.log.LinkField;
+import org.beaconrelay.base.threads.Waits;
 
 /// Everything that a relay knew about its paired links, from its connection log.
 ///
@@ -21,17 +22,11 @@ record ObservedLinks(List<Map<String, String>> links) {
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int POLL_MS = 10;
 
   /// Waits until `count` paired links are closed, for at most 10 s.
   static ObservedLinks await(RelayRun relay, int count) throws InterruptedException {
-    long startNs = System.nanoTime();
-    List<Map<String, String>> links = pairedLinks(relay);
-    while (links.size() < count && System.nanoTime() - startNs < TIMEOUT.toNanos()) {
-      Thread.sleep(POLL_MS);
-      links = pairedLinks(relay);
-    }
-    return new ObservedLinks(links);
+    Waits.until(() -> pairedLinks(relay).size() >= count, TIMEOUT);
+    return new ObservedLinks(pairedLinks(relay));
   }
 
   private static List<Map<String, String>> pairedLinks(RelayRun relay) {
