@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.beaconrelay.base.files.IoProblems;
+import org.beaconrelay.base.net.CountedOutput;
 import org.beaconrelay.server.transport.ProxyHeader;
 
 /// A connection to the admin port: one request, one response, then it is closed.

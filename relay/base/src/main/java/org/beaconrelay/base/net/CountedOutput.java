@@ -1,4 +1,4 @@
-package org.beaconrelay.app.admin.http;
+package org.beaconrelay.base.net;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Counts the bytes that another stream has taken.
 ///
 /// **Thread:** one writes, and any reads the count.
-final class CountedOutput extends FilterOutputStream {
+public final class CountedOutput extends FilterOutputStream {
   private final AtomicLong writtenBytes;
 
-  CountedOutput(OutputStream out, AtomicLong writtenBytes) {
+  public CountedOutput(OutputStream out, AtomicLong writtenBytes) {
     super(out);
     this.writtenBytes = writtenBytes;
   }
