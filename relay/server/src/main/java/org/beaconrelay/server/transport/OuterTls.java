@@ -13,6 +13,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.server.linux.Errno;
+import org.beaconrelay.server.linux.Syscalls;
 import org.jspecify.annotations.Nullable;
 
 /// The relay's side of the outer TLS of one link. It protects the announce, and ends before the
@@ -48,8 +49,8 @@ public final class OuterTls {
   private static final Answer NO_ANSWER = new Answer(NO_PLAINTEXT, true, 0);
 
   /// The buffers of the crypto threads.
-  private static final ThreadLocal<HandshakeBuffers> HANDSHAKE_BUFFERS =
-      ThreadLocal.withInitial(HandshakeBuffers::new);
+  private static final ThreadLocal<TlsBuffers> HANDSHAKE_BUFFERS =
+      ThreadLocal.withInitial(() -> new TlsBuffers(new Syscalls()));
 
   private final SSLEngine engine;
   private final boolean asksForCertificate;
@@ -76,13 +77,6 @@ public final class OuterTls {
   /// @param peekedBytes the length of further records that it answers, which are still in the
   ///   socket
   private record Answer(ByteBuffer bytes, boolean isLast, int peekedBytes) {}
-
-  /// Direct, or Netty would allocate native memory for each call.
-  private static final class HandshakeBuffers {
-    private final ByteBuffer inbound = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
-    private final ByteBuffer outbound = ByteBuffer.allocateDirect(TlsBuffers.OUTBOUND_BYTES);
-    private final ByteBuffer plaintext = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
-  }
 
   /// @param asksForCertificate whether the endpoint may show a certificate
   /// @param crypto runs the long computations of the handshake, on threads that are not the shard's
@@ -201,7 +195,7 @@ public final class OuterTls {
 
   /// Processes a record, and then the records in `next` until the handshake is done.
   private Answer answer(ByteBuffer first, ByteBuffer next) {
-    HandshakeBuffers buffers = HANDSHAKE_BUFFERS.get();
+    TlsBuffers buffers = HANDSHAKE_BUFFERS.get();
     ByteBuffer out = buffers.outbound.clear();
     boolean isValid = process(first, buffers);
     while (isValid && !established) {
@@ -218,7 +212,7 @@ public final class OuterTls {
   }
 
   /// @return false if the handshake has failed
-  private boolean process(ByteBuffer tlsRecord, HandshakeBuffers buffers) {
+  private boolean process(ByteBuffer tlsRecord, TlsBuffers buffers) {
     ByteBuffer message = buffers.inbound.clear().put(tlsRecord).flip();
     try {
       noteFinished(engine.unwrap(message, buffers.plaintext.clear()));
