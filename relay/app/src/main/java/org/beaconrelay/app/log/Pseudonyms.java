@@ -23,16 +23,12 @@ final class Pseudonyms {
 
   private final InstantSource clock;
   private final SecureRandom random = new SecureRandom();
-  private final Mac mac;
+  private Mac mac;
   private long day;
 
   Pseudonyms(InstantSource clock) {
     this.clock = clock;
-    try {
-      mac = Mac.getInstance(ALGORITHM);
-    } catch (GeneralSecurityException e) {
-      throw new AssertionError("every Java platform has HMAC-SHA-256", e);
-    }
+
     replaceKey(today());
   }
 
@@ -59,9 +55,10 @@ final class Pseudonyms {
     byte[] key = new byte[KEY_BYTES];
     random.nextBytes(key);
     try {
+      mac = Mac.getInstance(ALGORITHM);
       mac.init(new SecretKeySpec(key, ALGORITHM));
     } catch (GeneralSecurityException e) {
-      throw new AssertionError("HMAC takes keys of any length", e);
+      throw new AssertionError("every Java platform has HMAC-SHA-256, for keys of any length", e);
     }
     day = today;
   }
