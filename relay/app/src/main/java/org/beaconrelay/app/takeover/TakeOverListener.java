@@ -131,8 +131,8 @@ public final class TakeOverListener {
   /// @param listener null without systemd
   public static ServiceState stateOf(@Nullable TakeOverListener listener, Reloader reloader) {
     return new ServiceState(
-        listener == null ? List.of() : listener.earlier(),
-        listener != null && listener.isRestartPending(),
+        listener == null ? List.of() : listener.earlier.list(),
+        listener != null && listener.lease.isHeldByAnother(),
         reloader.notApplied(),
         HostNames.problem());
   }
@@ -224,15 +224,6 @@ public final class TakeOverListener {
   /// @return the PIDs of those that it could not stop
   public List<Long> endUnwanted() {
     return earlier.endUnwanted(service::grants, terminal);
-  }
-
-  /// The other processes of this service.
-  List<ServiceState.Earlier> earlier() {
-    return earlier.list();
-  }
-
-  boolean isRestartPending() {
-    return lease.isHeldByAnother();
   }
 
   /// Lets no process take over any more, because this one ends.
