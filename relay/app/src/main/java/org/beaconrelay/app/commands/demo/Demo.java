@@ -44,22 +44,8 @@ final class Demo {
   private final String token = randomHex();
   private final String secret = randomHex();
 
-  private Demo(DemoOutput output) {
+  Demo(DemoOutput output) {
     this.output = output;
-  }
-
-  /// Runs the demo and prints its results.
-  ///
-  /// @return whether every step worked
-  /// @throws IOException if a part cannot start or does not respond
-  static boolean run(DemoOutput output) throws IOException, InterruptedException {
-    try {
-      return new Demo(output).run();
-    } catch (PkiException e) {
-      throw new IOException(e.problem(), e);
-    } catch (GeneralSecurityException e) {
-      throw new IOException("cannot use the new certificate", e);
-    }
   }
 
   private static String randomHex() {
@@ -68,8 +54,11 @@ final class Demo {
     return HexFormat.of().formatHex(bytes);
   }
 
-  private boolean run()
-      throws IOException, InterruptedException, PkiException, GeneralSecurityException {
+  /// Runs the demo and prints its results.
+  ///
+  /// @return whether every step worked
+  /// @throws IOException if a part cannot start or does not respond
+  boolean run() throws IOException, InterruptedException, PkiException, GeneralSecurityException {
     long startNs = System.nanoTime();
     try (DemoRelay relay = DemoRelay.start()) {
       boolean ok = showSecret(relay) && new KilledRelay(output).show(relay);

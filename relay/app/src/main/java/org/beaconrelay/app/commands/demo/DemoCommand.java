@@ -1,10 +1,12 @@
 package org.beaconrelay.app.commands.demo;
 
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.base.files.IoProblems;
+import org.beaconrelay.base.pki.PkiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParseResult;
@@ -27,14 +29,17 @@ public final class DemoCommand implements Subcommand {
     DemoOutput output =
         new DemoOutput(terminal.out(), text -> ansi.string("@|bold %s|@".formatted(text)));
     try {
-      return Demo.run(output) ? ExitCode.OK : ExitCode.FAILURE;
+      return new Demo(output).run() ? ExitCode.OK : ExitCode.FAILURE;
     } catch (IOException e) {
       terminal.complain("demo: " + IoProblems.text(e));
-      return ExitCode.FAILURE;
+    } catch (PkiException e) {
+      terminal.complain("demo: " + e.problem());
+    } catch (GeneralSecurityException _) {
+      terminal.complain("demo: cannot use the new certificate");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       terminal.complain("demo: interrupted");
-      return ExitCode.FAILURE;
     }
+    return ExitCode.FAILURE;
   }
 }
