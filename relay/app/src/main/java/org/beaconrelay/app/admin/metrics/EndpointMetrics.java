@@ -27,7 +27,7 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_relays",
               "relay, state",
-              "Number of the relay's addresses, by the result of the latest attempt to connect.",
+              "IP addresses that each --relay resolves to, counted by their connection state.",
               EndpointMetrics::relays),
           gauge(
               "beacon_endpoint_service_reachable",
@@ -64,7 +64,7 @@ public final class EndpointMetrics {
               "beacon_endpoint_waiting_links",
               "Bridge: links that wait for a broker.",
               EndpointStatus::waitingLinks),
-          gauge("beacon_endpoint_tunnels", "Tunnels, used or not.", EndpointStatus::tunnels),
+          gauge("beacon_endpoint_tunnels", "Tunnels, busy or idle.", EndpointStatus::tunnels),
           gauge(
               "beacon_endpoint_relay_tunnels",
               "relay",
@@ -80,7 +80,7 @@ public final class EndpointMetrics {
               status -> status.sessions().moves()),
           gauge(
               "beacon_endpoint_longest_pause_seconds",
-              "Longest pause of a connection that moved to another tunnel, since the start.",
+              "Longest pause that a move to another tunnel has caused since this process began.",
               status -> status.sessions().longestPauseMs() / 1_000.0),
           gauge(
               "beacon_endpoint_connections",
@@ -100,7 +100,7 @@ public final class EndpointMetrics {
                       .map(limit -> new Sample(limit.getValue(), limit.getKey()))),
           gauge(
               "beacon_endpoint_connections_waiting",
-              "Broker: connections that wait at --max-connections.",
+              "Broker: callers that wait because --max-connections is reached.",
               status -> status.connections().waiting()),
           counter(
               "beacon_endpoint_connections_opened_total",
@@ -127,7 +127,7 @@ public final class EndpointMetrics {
               status -> status.sessions().bufferBytes()),
           gauge(
               "beacon_endpoint_buffer_limit_bytes",
-              "Budget for beacon_endpoint_buffer_bytes: two thirds of --buffer-memory.",
+              "Limit on beacon_endpoint_buffer_bytes.",
               status -> status.sessions().bufferLimitBytes()),
           counter(
               "beacon_endpoint_buffer_drops_total",

@@ -27,8 +27,8 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           gauge(
               LIST_AGE,
               "",
-              "With an identity: time since the list of brokers was read. Later revocations may not"
-                  + " apply yet.",
+              "With an identity: time since the list of brokers was read. The bridge does not know"
+                  + " of newer revocations.",
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .map(list -> new Sample(list.age().toMillis() / 1_000.0))),
@@ -50,13 +50,12 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           counter(
               "beacon_bridge_access_log_lost_total",
               "",
-              "With --access-log: lines lost to a write error, or omitted at a broker's limit.",
+              "With --access-log: lines lost to a write error or to the limit for each broker.",
               parts -> Stream.ofNullable(parts.log).map(log -> new Sample(log.dropped()))),
           gauge(
               "beacon_endpoint_invitation_expiry_timestamp_seconds",
               "broker",
-              "Unix time when a reusable invitation expires. A bridge shows the 100 most urgent"
-                  + " invitations in use. At a broker, the label is empty.",
+              "Unix time when a reusable invitation expires. A broker leaves the label empty.",
               parts -> parts.invitations(invitation -> invitation.end().getEpochSecond())),
           gauge(
               "beacon_endpoint_invitation_lifetime_seconds",

@@ -32,12 +32,12 @@ public record ProcessMetrics(
           gauge("beacon_ready", "1 if /readyz answers 200.", now -> now.isReady ? 1 : 0),
           gauge(
               "beacon_config_applied",
-              "0 if --config differs from the options in use, or a certificate, key or list cannot"
-                  + " be reloaded.",
+              "0 if the --config file differs from the options in use, or if a certificate, key or"
+                  + " list cannot be reloaded.",
               now -> now.service.notApplied().isEmpty() ? 1 : 0),
           gauge(
               "beacon_restart_pending",
-              "1 if no new process has taken over after a restart by systemd.",
+              "1 if a restart by systemd has not succeeded, so the old process is still serving.",
               now -> now.service.isRestartPending() ? 1 : 0),
           gauge("process_open_fds", "Open file descriptors.", now -> now.stats.openFds()),
           gauge("process_max_fds", "Limit on file descriptors.", ProcessMetrics::openFiles),

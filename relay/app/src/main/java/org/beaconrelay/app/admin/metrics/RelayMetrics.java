@@ -47,7 +47,7 @@ public record RelayMetrics(
               now -> Sample.each(LinkRefusal.values(), now.relay::count)),
           count(
               "beacon_untold_links_total",
-              "Links that a limit reset without a reject code, to save a TLS handshake.",
+              "Links over a limit that got a reset and no reject code, to save a TLS handshake.",
               Counter.CLOSED_UNTOLD),
           count(
               "beacon_delayed_links_total",
@@ -96,7 +96,7 @@ public record RelayMetrics(
           gauge(
               "beacon_ca_pairs",
               "ca, name",
-              "Open pairs of the %d busiest bridge CAs. All further CAs count as 'other'. The label ca is a pseudonym. The label name is the team's name, or else the pseudonym."
+              "Open pairs of each of the %d busiest bridge CAs, and of all the rest as 'other'."
                   .formatted(BridgeCas.LISTED_CAS),
               now ->
                   now.cas().map(ca -> new Sample(ca.rates().pairs(), ca.pseudonym(), ca.title()))),
@@ -157,7 +157,7 @@ public record RelayMetrics(
           timing("beacon_wait_seconds", "Time from WAITING to PAIRED.", ShardTiming.WAIT),
           timing(
               "beacon_pairing_seconds",
-              "Time from the complete ANNOUNCE of the second link until both links get PAIRED.",
+              "Time from the complete ANNOUNCE of a pair's second link until both get PAIRED.",
               ShardTiming.PAIRING),
           timing(
               "beacon_event_loop_delay_seconds",
@@ -170,7 +170,7 @@ public record RelayMetrics(
           counter(
               "beacon_event_loop_cpu_seconds_total",
               "loop",
-              "User and system CPU time. A rate of 1 is saturation.",
+              "User and system CPU time. At 1 s per second, the event loop is saturated.",
               now -> now.eachLoop(loop -> loop.cpuNs() / 1e9)),
           gauge(
               "beacon_event_loop_pairs",
@@ -219,8 +219,8 @@ public record RelayMetrics(
           counter(
               "beacon_hops_total",
               "result",
-              "Connections to other replicas for brokers that wait here: paired, late (the bridge"
-                  + " link no longer waited), or failed.",
+              "Attempts to pair a broker here with a bridge at another replica. The result is"
+                  + " paired, late (the bridge's link was no longer waiting), or failed.",
               now ->
                   Stream.of(
                       new Sample(now.relay.count(Counter.HOPS_PAIRED), "paired"),
@@ -228,7 +228,7 @@ public record RelayMetrics(
                       new Sample(now.relay.count(Counter.HOPS_FAILED), "failed"))),
           timing(
               "beacon_hop_seconds",
-              "Time from a match with a bridge at another replica to PAIRED.",
+              "Time from choosing a bridge at another replica until the broker gets PAIRED.",
               ShardTiming.HOP),
           gauge(
               "beacon_certificate_expiry_timestamp_seconds",

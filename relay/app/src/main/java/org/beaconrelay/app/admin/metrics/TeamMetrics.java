@@ -19,7 +19,7 @@ public final class TeamMetrics {
           counter(
               "beacon_team_bytes_total",
               "name, direction",
-              "Bytes delivered to the team's endpoints at this replica. Sum over all replicas.",
+              "Bytes delivered to the team's endpoints at this replica. Add up all replicas.",
               now -> now.series().stream().flatMap(TeamMetrics::bytes)),
           counter(
               "beacon_team_pairs_opened_total",
@@ -40,8 +40,7 @@ public final class TeamMetrics {
           gauge(
               "beacon_team_brokers_without_bridge",
               "name",
-              "Broker links that wait while their team has no bridge. Up to %d teams are named here, even teams that have no other series."
-                  .formatted(TeamSeries.MAX_STRANDED),
+              "Broker links that wait while their team has no bridge.",
               now ->
                   now.stranded().entrySet().stream()
                       .map(team -> new Sample(team.getValue(), team.getKey()))),

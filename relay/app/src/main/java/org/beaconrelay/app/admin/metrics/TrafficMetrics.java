@@ -37,7 +37,7 @@ public final class TrafficMetrics {
           counter(
               "beacon_endpoint_service_connections_opened_total",
               "service",
-              "Opened connections to the service. A broker also counts refused callers.",
+              "Bridge: connections opened to the service. Broker: callers accepted for it.",
               byService(row -> row.counts().opened())),
           counter(
               "beacon_endpoint_service_connections_refused_total",
