@@ -37,8 +37,8 @@ final class ConnectionLimitIT {
     return EndpointFixture.of(
         EndpointFixture.bridge(List.of(relay.address()), relay.trust(), service.address(), 2),
         EndpointFixture.brokerSettings(
-            usual.relays(),
-            usual.trust(),
+            usual.route().relays(),
+            usual.route().trust(),
             usual.identity(),
             usual.listen(),
             waitTimeout,
@@ -202,16 +202,16 @@ final class ConnectionLimitIT {
     Broker.Settings broker = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return EndpointFixture.of(
         EndpointFixture.bridgeSettings(
-            bridge.relays(),
-            bridge.trust(),
+            bridge.route().relays(),
+            bridge.route().trust(),
             bridge.identities().getFirst(),
             bridge.services(),
             null,
             bridge.pool(),
             1),
         EndpointFixture.brokerSettings(
-            broker.relays(),
-            broker.trust(),
+            broker.route().relays(),
+            broker.route().trust(),
             broker.identity(),
             broker.listen(),
             broker.waitTimeout(),

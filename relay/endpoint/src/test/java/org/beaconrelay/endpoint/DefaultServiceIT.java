@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
+import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.machines.session.RefuseReason;
 import org.beaconrelay.machines.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.Role;
@@ -97,9 +98,7 @@ final class DefaultServiceIT extends ClosesParts {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Broker.Settings settings =
         new Broker.Settings(
-            List.of(relay.address()),
-            Map.of(),
-            relay.trust(),
+            new RelayRoute(List.of(relay.address()), Map.of(), relay.trust()),
             IDENTITIES.brokerIdentity(),
             Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
             SocketAccess.DEFAULT,

@@ -20,6 +20,7 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
+import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.machines.bridge.ServiceLimits;
@@ -84,9 +85,7 @@ public final class EndpointFixture implements AutoCloseable {
       int pool,
       int maxConnections) {
     return new Bridge.Settings(
-        relays,
-        Map.of(),
-        trust,
+        new RelayRoute(relays, Map.of(), trust),
         List.of(identity),
         services.stream()
             .map(each -> new NamedService(each.name(), each.address(), proxyHeader, true, null))
@@ -109,9 +108,7 @@ public final class EndpointFixture implements AutoCloseable {
       boolean dialsAhead,
       int maxConnections) {
     return new Broker.Settings(
-        relays,
-        Map.of(),
-        trust,
+        new RelayRoute(relays, Map.of(), trust),
         identity,
         listen,
         SocketAccess.DEFAULT,

@@ -174,8 +174,8 @@ final class FalseBridgeIT {
       try (Broker broker =
               Broker.start(
                   EndpointFixture.brokerSettings(
-                      usual.relays(),
-                      usual.trust(),
+                      usual.route().relays(),
+                      usual.route().trust(),
                       usual.identity(),
                       usual.listen(),
                       waitTimeout,

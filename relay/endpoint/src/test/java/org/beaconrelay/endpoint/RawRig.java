@@ -10,6 +10,7 @@ import org.beaconrelay.base.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.machines.bridge.ServiceLimits;
 import org.beaconrelay.protocol.Role;
 
@@ -49,9 +50,7 @@ final class RawRig implements AutoCloseable {
     return own(
         Bridge.start(
             new Bridge.Settings(
-                List.of(relay.address()),
-                Map.of(),
-                relay.trust(),
+                new RelayRoute(List.of(relay.address()), Map.of(), relay.trust()),
                 List.of(IDENTITIES.bridgeIdentity()),
                 EndpointFixture.services(own(service).address()),
                 2,
@@ -72,8 +71,8 @@ final class RawRig implements AutoCloseable {
     Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return Broker.start(
         EndpointFixture.brokerSettings(
-            usual.relays(),
-            usual.trust(),
+            usual.route().relays(),
+            usual.route().trust(),
             IDENTITIES.identity(IDENTITIES.invitation()),
             usual.listen(),
             usual.waitTimeout(),

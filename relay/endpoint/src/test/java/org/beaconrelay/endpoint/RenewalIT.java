@@ -20,6 +20,7 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -76,9 +77,7 @@ final class RenewalIT {
 
   private static Bridge.Settings issuingBridge(RelayFixture relay, TestServer service) {
     return new Bridge.Settings(
-        List.of(relay.address()),
-        Map.of(),
-        relay.trust(),
+        new RelayRoute(List.of(relay.address()), Map.of(), relay.trust()),
         List.of(IDENTITIES.bridgeIdentity()),
         EndpointFixture.services(service.address()),
         2,

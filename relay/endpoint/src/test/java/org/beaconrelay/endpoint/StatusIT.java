@@ -36,8 +36,8 @@ final class StatusIT {
   private static Broker.Settings brokerWithReadyTunnel(RelayFixture relay, Duration waitTimeout) {
     Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return EndpointFixture.brokerSettings(
-        usual.relays(),
-        usual.trust(),
+        usual.route().relays(),
+        usual.route().trust(),
         usual.identity(),
         usual.listen(),
         waitTimeout,

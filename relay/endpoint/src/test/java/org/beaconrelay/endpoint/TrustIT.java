@@ -45,8 +45,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class TrustIT {
   private static Bridge.Settings withIdentity(Bridge.Settings settings, EndpointIdentity identity) {
     return EndpointFixture.bridgeSettings(
-        settings.relays(),
-        settings.trust(),
+        settings.route().relays(),
+        settings.route().trust(),
         identity,
         settings.services(),
         null,
@@ -56,8 +56,8 @@ final class TrustIT {
 
   private static Broker.Settings withIdentity(Broker.Settings settings, EndpointIdentity identity) {
     return EndpointFixture.brokerSettings(
-        settings.relays(),
-        settings.trust(),
+        settings.route().relays(),
+        settings.route().trust(),
         identity,
         settings.listen(),
         settings.waitTimeout(),

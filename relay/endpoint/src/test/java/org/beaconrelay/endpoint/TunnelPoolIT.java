@@ -23,8 +23,8 @@ final class TunnelPoolIT {
       RelayFixture relay, boolean dialsAhead, EndpointIdentity identity) {
     Broker.Settings settings = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return EndpointFixture.brokerSettings(
-        settings.relays(),
-        settings.trust(),
+        settings.route().relays(),
+        settings.route().trust(),
         identity,
         settings.listen(),
         settings.waitTimeout(),

@@ -27,8 +27,8 @@ final class WaitTimeoutIT {
     Broker.Settings usual = EndpointFixture.broker(relays, new RelayTrust.Plain());
     return Broker.start(
         EndpointFixture.brokerSettings(
-            usual.relays(),
-            usual.trust(),
+            usual.route().relays(),
+            usual.route().trust(),
             usual.identity(),
             usual.listen(),
             WAIT,

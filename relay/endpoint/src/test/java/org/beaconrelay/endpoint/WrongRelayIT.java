@@ -36,8 +36,8 @@ final class WrongRelayIT {
   /// Creates a broker that tries each relay once or twice.
   static Broker.Settings impatient(Broker.Settings settings) {
     return EndpointFixture.brokerSettings(
-        settings.relays(),
-        settings.trust(),
+        settings.route().relays(),
+        settings.route().trust(),
         settings.identity(),
         settings.listen(),
         Duration.ofSeconds(1),

@@ -249,8 +249,9 @@ final class EndpointConfigTest {
   @Test
   void hasDefaults() {
     CheckedBridge bridge = parseBridge();
-    assertThat(bridge.settings().relays()).containsExactly(new HostPort("relay.example.com", 443));
-    assertThat(bridge.settings().trust()).isEqualTo(new RelayTrust.SystemAuthorities());
+    assertThat(bridge.settings().route().relays())
+        .containsExactly(new HostPort("relay.example.com", 443));
+    assertThat(bridge.settings().route().trust()).isEqualTo(new RelayTrust.SystemAuthorities());
     assertThat(bridge.settings().services().getFirst().address()).hasToString("127.0.0.1:8200");
     assertThat(bridge.settings().pool()).isEqualTo(4);
     assertThat(bridge.settings().limits().common()).isEqualTo(10_000);
@@ -272,9 +273,9 @@ final class EndpointConfigTest {
             "--pool", "7",
             "--max-connections", "9",
             "--drain-timeout", "off");
-    assertThat(bridge.settings().relays())
+    assertThat(bridge.settings().route().relays())
         .containsExactly(new HostPort("a", 1), new HostPort("::1", 2));
-    assertThat(bridge.settings().trust())
+    assertThat(bridge.settings().route().trust())
         .isEqualTo(new RelayTrust.Pins(Set.of(PIN, "fe".repeat(32))));
     assertThat(bridge.settings().pool()).isEqualTo(7);
     assertThat(bridge.settings().limits().common()).isEqualTo(9);
@@ -282,11 +283,11 @@ final class EndpointConfigTest {
 
     CheckedBroker broker =
         parseBroker("--relay-ca", file("ca.pem"), "--wait-timeout", "5s", "--listen", "[::1]:9");
-    assertThat(broker.settings().trust())
+    assertThat(broker.settings().route().trust())
         .isEqualTo(new RelayTrust.Authorities(List.of(ca.own().certificate())));
     assertThat(broker.settings().waitTimeout()).isEqualTo(Duration.ofSeconds(5));
     assertThat(broker.settings().listen().getFirst().address().toString()).endsWith(":9");
-    assertThat(parseBroker("--relay-tls", "off").settings().trust())
+    assertThat(parseBroker("--relay-tls", "off").settings().route().trust())
         .isEqualTo(new RelayTrust.Plain());
   }
 

@@ -77,9 +77,7 @@ public record CheckedBridge(
     BridgeStartFaults.find(endpoint, purpose, findings);
     Bridge.Settings settings =
         new Bridge.Settings(
-            endpoint.route().relays(),
-            endpoint.route().proxies(),
-            endpoint.trust(),
+            endpoint.route(),
             endpoint.identities(),
             withHealthChecks(access.services(), own),
             fixed.pool(),

@@ -69,9 +69,7 @@ public record CheckedBroker(
     BrokerStartFaults.find(endpoint, listeners, socketAccess, purpose, findings);
     Broker.Settings settings =
         new Broker.Settings(
-            endpoint.route().relays(),
-            endpoint.route().proxies(),
-            endpoint.trust(),
+            endpoint.route(),
             membership == null
                 ? endpoint.identities().getFirst()
                 : membership.identity(Instant.now()),

@@ -20,6 +20,7 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
+import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.machines.bridge.ServiceLimits;
@@ -49,9 +50,7 @@ record DemoEndpoints(
 
   Bridge.Settings bridge(List<DemoRelay> relays, int servicePort) {
     return new Bridge.Settings(
-        relays.stream().map(DemoRelay::address).toList(),
-        Map.of(),
-        pinsOf(relays),
+        new RelayRoute(relays.stream().map(DemoRelay::address).toList(), Map.of(), pinsOf(relays)),
         List.of(ofBridge),
         List.of(new NamedService("", new ServiceAddress.Tcp(new HostPort(LOOPBACK, servicePort)))),
         POOL,
@@ -65,9 +64,7 @@ record DemoEndpoints(
   /// @param dialled the addresses of the relays, or of something that leads to them
   Broker.Settings broker(List<DemoRelay> relays, List<HostPort> dialled) {
     return new Broker.Settings(
-        dialled,
-        Map.of(),
-        pinsOf(relays),
+        new RelayRoute(dialled, Map.of(), pinsOf(relays)),
         ofBroker,
         List.of(new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "")),
         SocketAccess.DEFAULT,
