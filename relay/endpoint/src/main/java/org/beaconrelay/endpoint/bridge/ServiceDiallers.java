@@ -39,6 +39,9 @@ final class ServiceDiallers {
 
   private volatile ServiceTable<ServiceDialler> table = ServiceTable.empty();
 
+  /// See [Bridge#withdrawnConnections].
+  volatile int withdrawn;
+
   ServiceDiallers(
       IoLoops loops,
       BridgePlan plan,
@@ -107,7 +110,7 @@ final class ServiceDiallers {
     }
     traffic.use(next.rows().stream().map(ServiceDialler::name).toList());
     table = next;
-    loops.all().getFirst().await(() -> plan.useServices(next, drainTimeout));
+    loops.all().getFirst().await(() -> withdrawn = plan.useServices(next, drainTimeout));
   }
 
   private static List<ServiceDialler> without(

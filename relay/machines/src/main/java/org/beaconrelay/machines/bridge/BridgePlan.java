@@ -156,17 +156,14 @@ public final class BridgePlan {
   /// Connects new callers to these services, and to no others.
   ///
   /// @param drainTimeout see [WithdrawnServices#onTable]
-  public void useServices(ServiceTable<?> table, Duration drainTimeout) {
+  /// @return the number of open connections that are left without access
+  public int useServices(ServiceTable<?> table, Duration drainTimeout) {
     calls.use(table);
     queue.onTable(table);
-    withdrawn.onTable(table, drainTimeout);
+    int withoutAccess = withdrawn.onTable(table, drainTimeout);
     notices.onTable(table);
     tunnels.all().forEach(outdated::check);
-  }
-
-  /// The number of connections that the last [#useServices] has left without access. Any thread.
-  public int withdrawnConnections() {
-    return withdrawn.count();
+    return withoutAccess;
   }
 
   /// A service can be reached again, or no longer. Any thread.

@@ -17,7 +17,6 @@ final class WithdrawnServices {
   private final Events events;
   private final Supplier<List<Entry>> open;
   private final Alarm alarm;
-  private volatile int count;
 
   /// @param open the connections that have room
   WithdrawnServices(Loop loop, Events events, Supplier<List<Entry>> open) {
@@ -28,7 +27,8 @@ final class WithdrawnServices {
   }
 
   /// @param drainTimeout [Duration#ZERO] for never
-  void onTable(ServiceTable<?> table, Duration drainTimeout) {
+  /// @return the number of open connections that are left without access
+  int onTable(ServiceTable<?> table, Duration drainTimeout) {
     long dueMs = drainTimeout.isZero() ? Alarm.NEVER : loop.nowMs() + drainTimeout.toMillis();
     int withdrawn = 0;
     for (Entry entry : open.get()) {
@@ -37,12 +37,7 @@ final class WithdrawnServices {
       alarm.addDeadline(entry.resetMs);
       withdrawn += continues || entry.isForbidden ? 0 : 1;
     }
-    count = withdrawn;
-  }
-
-  /// The number of connections that the last table has left without access. Any thread.
-  int count() {
-    return count;
+    return withdrawn;
   }
 
   private void resetDue(long nowMs) {

@@ -180,16 +180,12 @@ public final class BrokerPlan {
   /// @param services the services of the listeners, which share `--max-connections`
   /// @param drainTimeout callers whose entrance is withdrawn are reset after this time, unless it
   ///   is given back before; [Duration#ZERO]: never. The same at each call.
-  public void onListenersChanged(List<String> services, Duration drainTimeout) {
+  /// @return the number of open connections that are left without access
+  public int onListenersChanged(List<String> services, Duration drainTimeout) {
     callers.useServices(services);
-    callers.checkEntrances(endOf(drainTimeout));
+    int withdrawn = callers.checkEntrances(endOf(drainTimeout));
     reconcile(loop.nowMs());
-  }
-
-  /// The number of connections that the last [#onListenersChanged] has left without access. Any
-  /// thread.
-  public int withdrawnConnections() {
-    return callers.withdrawnAtCheck();
+    return withdrawn;
   }
 
   /// A higher limit lets waiting callers in. A lower one ends no connection.

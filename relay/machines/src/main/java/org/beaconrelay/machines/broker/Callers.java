@@ -45,7 +45,6 @@ final class Callers {
   /// When to reset those whose [Entrance] was withdrawn, the earliest first.
   private final SequencedMap<Caller, Long> withdrawn = new LinkedHashMap<>();
 
-  private volatile int withdrawnAtCheck;
   private long count;
 
   Callers(BrokerLimits limits, Events events) {
@@ -75,7 +74,8 @@ final class Callers {
   /// that is set already stays.
   ///
   /// @param endMs not before that of an earlier call
-  void checkEntrances(long endMs) {
+  /// @return the number of open connections that are left without access
+  int checkEntrances(long endMs) {
     Map<Entrance, Boolean> given = new HashMap<>(); // thousands of callers share one
     for (Caller caller : all) {
       if (given.computeIfAbsent(caller.entrance, Entrance::isGiven)) {
@@ -84,12 +84,7 @@ final class Callers {
         withdrawn.putIfAbsent(caller, endMs);
       }
     }
-    withdrawnAtCheck = withdrawn.size();
-  }
-
-  /// The number of callers that the last [#checkEntrances] has found without access. Any thread.
-  int withdrawnAtCheck() {
-    return withdrawnAtCheck;
+    return withdrawn.size();
   }
 
   /// Resets the callers whose end has come.
