@@ -10,8 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.beaconrelay.base.threads.Change;
 import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.status.EndpointStatus;
-import org.beaconrelay.endpoint.status.OpenConnection;
-import org.beaconrelay.endpoint.status.Traffic;
+import org.beaconrelay.endpoint.status.TrafficLedger;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 
@@ -46,15 +45,8 @@ public interface Endpoint extends AutoCloseable {
     return status();
   }
 
-  /// The traffic since the start, with each connected broker by name. A broker that has left can be
-  /// forgotten: its counts then move to [Traffic#OTHER].
-  Traffic traffic();
-
-  /// The same with a bounded number of brokers by name, whose rows never go. No count ever falls.
-  Traffic trafficForMetrics();
-
-  /// In no order.
-  List<OpenConnection> connections();
+  /// The counters of its traffic since the start.
+  TrafficLedger traffic();
 
   /// Looks for missing services without the jitter of a fleet. Repeat it while you wait for them.
   ///

@@ -72,7 +72,8 @@ public final class EndpointAdmin extends ServiceAdmin {
         .page(
             Stream.of(
                     Metric.read(EndpointMetrics.ALL, status),
-                    Metric.read(TrafficMetrics.of(status.role()), endpoint.trafficForMetrics()),
+                    Metric.read(
+                        TrafficMetrics.of(status.role()), endpoint.traffic().readForMetrics()),
                     Metric.read(PartMetrics.ALL, parts))
                 .flatMap(metrics -> metrics));
   }
@@ -90,7 +91,7 @@ public final class EndpointAdmin extends ServiceAdmin {
   private EndpointStatusPages report() {
     return new EndpointStatusPages(
         endpoint.status(),
-        endpoint.traffic(),
+        endpoint.traffic().read(),
         parts.identity().get(),
         build.version(),
         notReadyReasons(),

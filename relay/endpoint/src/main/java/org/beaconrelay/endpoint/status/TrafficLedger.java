@@ -135,7 +135,8 @@ public final class TrafficLedger {
 
   // ---- reading
 
-  /// Has each connected broker by name, and the busiest of those that have left.
+  /// Has each connected broker by name, and the busiest of those that have left. The counts of a
+  /// broker that is forgotten move to [Traffic#OTHER].
   public Traffic read() {
     return new Traffic(brokers.readAll(), readServices(account -> account));
   }

@@ -108,7 +108,7 @@ public final class TrafficPages {
         endpoint.loopBusyMs(loopTimeout),
         ProcessStats.readCpu(),
         System.nanoTime(),
-        endpoint.traffic());
+        endpoint.traffic().read());
   }
 
   private static Load load(Reading before, Reading after, EndpointStatus status) {
@@ -134,7 +134,8 @@ public final class TrafficPages {
     return inTurn(
         () ->
             new ConnectionsJson(
-                word(endpoint.status().role()), table(endpoint.connections(), selection)));
+                word(endpoint.status().role()),
+                table(endpoint.traffic().connections(), selection)));
   }
 
   static Table table(List<OpenConnection> all, Selection selection) {
