@@ -12,7 +12,6 @@ import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.enrolment.BrokerEnrolment;
 import org.beaconrelay.endpoint.net.IoLoop;
-import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -24,7 +23,6 @@ import org.beaconrelay.machines.broker.BrokerCommands;
 import org.beaconrelay.machines.broker.BrokerPlan;
 import org.beaconrelay.machines.broker.EnrolmentPlan;
 import org.beaconrelay.machines.broker.TriedBridges;
-import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a broker that opens tunnels with an enrolment certificate, to get certificates or to
@@ -34,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class Enroller {
   private record Probed(RelayTrust trust, Access access) {}
 
-  private final Broker.Settings settings;
-  private final IoLoops loops;
+  private final Access.Factory accessFactory;
+  private final Duration waitTimeout;
   private final IoLoop planLoop;
   private final Relays relays;
   private final DialThreads threads;
@@ -54,16 +52,16 @@ public final class Enroller {
 
   /// @param onNoBridge see [BrokerCommands#onNoBridge]
   Enroller(
-      Broker.Settings settings,
-      IoLoops loops,
+      Access.Factory accessFactory,
+      Duration waitTimeout,
       Relays relays,
       DialThreads threads,
       BrokerPlan plan,
       Events events,
       Consumer<String> onNoBridge) {
-    this.settings = settings;
-    this.loops = loops;
-    this.planLoop = loops.all().getFirst();
+    this.accessFactory = accessFactory;
+    this.waitTimeout = waitTimeout;
+    this.planLoop = accessFactory.loops().all().getFirst();
     this.relays = relays;
     this.threads = threads;
     this.plan = plan;
@@ -85,17 +83,12 @@ public final class Enroller {
   /// @throws org.beaconrelay.machines.tunnel.DeniedException if the bridge refuses
   /// @throws IOException if no bridge answers
   public byte[] certify(EndpointIdentity enrolment, Broker.Request request) throws IOException {
-    return ask(find(enrolment, settings.waitTimeout().toMillis()), request);
+    return ask(find(enrolment, waitTimeout.toMillis()), request);
   }
 
   /// Like [#certify], but waits only briefly at each relay.
   public byte[] certifyOnce(EndpointIdentity enrolment, Broker.Request request) throws IOException {
     return ask(find(enrolment, Timeouts.PAIRING_HEAD_START_MS), request);
-  }
-
-  private Access newAccess(EndpointIdentity enrolment, RelayTrust trust) throws IOException {
-    return Access.of(
-        loops, Role.BROKER, enrolment, trust, /* mayEnrol= */ false, settings.requirePostQuantum());
   }
 
   /// Begins again when the relays change, because a search keeps the trust that it began with.
@@ -106,7 +99,7 @@ public final class Enroller {
           new EnrolmentDialler(
               planLoop,
               threads,
-              newAccess(enrolment, route.trust()),
+              accessFactory.create(enrolment, route.trust()),
               new EnrolmentPlan.Limits(timeoutMs, plan.spreadMs()),
               tried,
               untrusted,
@@ -155,12 +148,12 @@ public final class Enroller {
     if (probed == null
         || !probed.access().identity().equals(enrolment)
         || !probed.trust().equals(trust)) {
-      probed = new Probed(trust, newAccess(enrolment, trust));
+      probed = new Probed(trust, accessFactory.create(enrolment, trust));
     }
     Relays other = new Relays(route, EndpointObserver.SILENT, HostNames::resolveOrLast);
     Events silent = new EventRecord(EndpointObserver.SILENT);
     new EnrolmentDialler(
-            loops.next(),
+            accessFactory.loops().next(),
             new DialThreads(other),
             probed.access(),
             new EnrolmentPlan.Limits(Timeouts.PAIRING_HEAD_START_MS, 0),
