@@ -56,8 +56,8 @@ public final class BridgePlan {
   private final DialSpread spread = new DialSpread();
   private final FleetNotices fleetNotices;
   private final UntrustedRelays untrusted;
-  private final LinkPool.Owner poolEvents = new PoolEvents();
-  private final TunnelPeer.Owner peerEvents = new PeerEvents();
+  private final PoolEvents poolEvents = new PoolEvents();
+  private final PeerEvents peerEvents = new PeerEvents();
   private final Alarm alarm;
   private final Alarm sweepAlarm;
   private final Map<PoolKey, LinkPool> pools = new LinkedHashMap<>();
@@ -202,16 +202,16 @@ public final class BridgePlan {
 
   // ---- from a paired link to a connection
 
-  /// The plan's handlers for the events of its [LinkPool]s.
-  private final class PoolEvents implements LinkPool.Owner {
-    @Override
-    public TunnelPeer newPeer(SecuredLink link, int authority, Credentials broker) {
+  /// The plan's handlers for the events of its [LinkPool]s. They run on the loop of the plan,
+  /// except where a method says otherwise.
+  final class PoolEvents {
+    /// Any thread.
+    TunnelPeer newPeer(SecuredLink link, int authority, Credentials broker) {
       return new TunnelPeer(
           link, authority, broker, calls::table, queue::maxOfOneBroker, limits, loop, peerEvents);
     }
 
-    @Override
-    public void onTunnel(TunnelPeer peer, AcceptedTunnel tunnel) {
+    void onTunnel(TunnelPeer peer, AcceptedTunnel tunnel) {
       peer.tunnel = tunnel;
       if (phase == Phase.CLOSED) {
         peer.close();
@@ -231,39 +231,42 @@ public final class BridgePlan {
       }
     }
 
-    @Override
-    public void onRejected(String problem) {
+    /// A link was paired, but gets no tunnel.
+    ///
+    /// @param problem a line for the operator
+    void onRejected(String problem) {
       events.onDecision(() -> "closes a paired link: " + problem);
       if (phase == Phase.SERVING) {
         events.onProblem(problem);
       }
     }
 
-    @Override
-    public void onSecured(boolean hasQueued) {
+    /// A broker has proved itself. [#onTunnel] follows.
+    ///
+    /// @param hasQueued whether it was already waiting when the link arrived
+    void onSecured(boolean hasQueued) {
       spread.onTunnel(hasQueued, loop.nowMs());
     }
 
-    @Override
-    public void onLinkLost() {
+    /// A link has ended while it waited.
+    void onLinkLost() {
       tunnels.onRelayLost();
     }
 
-    @Override
-    public void onDraining(Route relay) {
+    void onDraining(Route relay) {
       tunnels.onDraining(relay);
     }
 
-    @Override
-    public void onDialsAllowed() {
+    /// [UntrustedRelays] no longer holds back the dials of this relay's pools.
+    void onDialsAllowed() {
       pools.values().forEach(LinkPool::resume);
     }
   }
 
-  /// The plan's handlers for the events of its [TunnelPeer]s.
-  private final class PeerEvents implements TunnelPeer.Owner {
-    @Override
-    public void onAllowed(TunnelPeer peer, String name, ServiceRights rights) {
+  /// The plan's handlers for the events of its [TunnelPeer]s. They run on the loop of the plan,
+  /// except where a method says otherwise.
+  final class PeerEvents {
+    void onAllowed(TunnelPeer peer, String name, ServiceRights rights) {
       boolean isAdmittedNow = peer.access.onAllowed(name, rights);
       if (peer.isAdmitted() && !peer.credentials().enrols()) {
         queue.endForbidden(peer); // also at admission: its connections can outlive their tunnel
@@ -276,14 +279,12 @@ public final class BridgePlan {
       }
     }
 
-    @Override
-    public void onDenied(TunnelPeer peer, DeniedException denial) {
+    void onDenied(TunnelPeer peer, DeniedException denial) {
       checks.onDenied(peer, denial);
       checks.onChecked(peer);
     }
 
-    @Override
-    public void onCheckFailed(TunnelPeer peer, String why) {
+    void onCheckFailed(TunnelPeer peer, String why) {
       if (peer.access.onCheckFailed()) {
         poolEvents.onRejected("cannot check its certificate: " + why);
         peer.close();
@@ -292,8 +293,8 @@ public final class BridgePlan {
       }
     }
 
-    @Override
-    public void onHello(TunnelPeer peer, List<SessionId> wanted) {
+    /// @param wanted the sessions that the broker asks to continue
+    void onHello(TunnelPeer peer, List<SessionId> wanted) {
       if (!peer.isAdmitted() || phase == Phase.CLOSED || !tunnels.isOpen(peer)) {
         peer.close();
         return;
@@ -309,8 +310,7 @@ public final class BridgePlan {
       }
     }
 
-    @Override
-    public void onOpen(TunnelPeer.Request request, boolean isAfterStop) {
+    void onOpen(TunnelPeer.Request request, boolean isAfterStop) {
       if (isAfterStop) {
         events.onProblem(
             "refused a connection of %s: this process takes no new connections"
@@ -324,13 +324,13 @@ public final class BridgePlan {
       }
     }
 
-    @Override
-    public void onFlood(TunnelPeer.Request request) {
+    /// Too many requests of one tunnel wait for the loop of the plan. Any thread.
+    void onFlood(TunnelPeer.Request request) {
       calls.refuse(request, Refusal.TOO_MANY);
     }
 
-    @Override
-    public void onRoomElsewhere(TunnelPeer peer, ServiceOffer services) {
+    /// The broker has another bridge for its queued connections to these services.
+    void onRoomElsewhere(TunnelPeer peer, ServiceOffer services) {
       queue.withdraw(peer, services);
     }
   }

@@ -22,9 +22,7 @@ import org.beaconrelay.machines.Loop;
 import org.beaconrelay.machines.Route;
 import org.beaconrelay.machines.Timeouts;
 import org.beaconrelay.machines.UntrustedRelays;
-import org.beaconrelay.machines.tunnel.AcceptedTunnel;
 import org.beaconrelay.machines.tunnel.BridgeTunnel;
-import org.beaconrelay.machines.tunnel.SecuredLink;
 import org.beaconrelay.protocol.RejectReason;
 
 /// The pool of links that a bridge keeps waiting at one relay, for one bridge CA. Each link is
@@ -44,33 +42,6 @@ public final class LinkPool {
   /// brokers. With too many, strangers hold the bridge's descriptors and TLS buffers.
   public static final int MAX_UNPROVED = 256;
 
-  /// The receiver of a pool's events. It runs on the loop of the plan, except where a method says
-  /// otherwise.
-  interface Owner {
-    /// Any thread.
-    TunnelPeer newPeer(SecuredLink link, int authority, Credentials broker);
-
-    /// A broker has proved itself. [#onTunnel] follows.
-    ///
-    /// @param hasQueued whether it was already waiting when the link arrived
-    void onSecured(boolean hasQueued);
-
-    void onTunnel(TunnelPeer peer, AcceptedTunnel tunnel);
-
-    /// A link was paired, but gets no tunnel.
-    ///
-    /// @param problem a line for the operator
-    void onRejected(String problem);
-
-    /// A link has ended while it waited.
-    void onLinkLost();
-
-    void onDraining(Route relay);
-
-    /// [UntrustedRelays] no longer holds back the dials of this relay's pools.
-    void onDialsAllowed();
-  }
-
   /// A position in the pool, which one link after another fills. It keeps the backoff between them.
   static final class Slot {
     final Backoff backoff;
@@ -85,7 +56,7 @@ public final class LinkPool {
   final Route route;
   final int authority;
   final Loop loop;
-  final Owner owner;
+  final BridgePlan.PoolEvents owner;
   final BridgeLimits limits;
   private final BridgeCommands commands;
   private final Events events;
@@ -120,7 +91,7 @@ public final class LinkPool {
       Events events,
       RandomGenerator random,
       UntrustedRelays untrusted,
-      Owner owner) {
+      BridgePlan.PoolEvents owner) {
     this.loop = loop;
     this.limits = limits;
     this.commands = commands;

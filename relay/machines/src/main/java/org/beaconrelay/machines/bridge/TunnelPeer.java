@@ -26,27 +26,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any. Its fields belong to the loop of the plan.
 public final class TunnelPeer {
-  /// The receiver of a peer's events. It runs on the loop of the plan, except where a method says
-  /// otherwise.
-  interface Owner {
-    void onAllowed(TunnelPeer peer, String name, ServiceRights rights);
-
-    void onDenied(TunnelPeer peer, DeniedException denial);
-
-    void onCheckFailed(TunnelPeer peer, String why);
-
-    /// @param wanted the sessions that the broker asks to continue
-    void onHello(TunnelPeer peer, List<SessionId> wanted);
-
-    void onOpen(Request request, boolean isAfterStop);
-
-    /// Too many requests of one tunnel wait for the loop of the plan. Any thread.
-    void onFlood(Request request);
-
-    /// The broker has another bridge for its queued connections to these services.
-    void onRoomElsewhere(TunnelPeer peer, ServiceOffer services);
-  }
-
   /// A broker's request (OPEN) for a connection to a service.
   ///
   /// @param loop the loop of its tunnel
@@ -62,7 +41,7 @@ public final class TunnelPeer {
   final BrokerAccess access;
   private final Credentials credentials;
   private final Loop planLoop;
-  private final Owner owner;
+  private final BridgePlan.PeerEvents owner;
 
   /// The notices that the broker was sent last.
   BridgeNotice notice = BridgeNotice.NONE;
@@ -102,7 +81,7 @@ public final class TunnelPeer {
       IntSupplier maxUndecided,
       BridgeLimits limits,
       Loop planLoop,
-      Owner owner) {
+      BridgePlan.PeerEvents owner) {
     this.link = link;
     this.authority = authority;
     this.credentials = credentials;

@@ -105,7 +105,7 @@ public final class BrokerPlan {
     this.search = new BridgeSearch(dials, jitter, limits.waitTimeoutMs(), alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
-      LoopSessions.Plan plan = new LoopMessages(rows.size());
+      LoopMessages plan = new LoopMessages(rows.size());
       LoopSessions ofLoop = new LoopSessions(each, plan, budget, events, limits);
       rows.add(
           new LoopRow(
@@ -336,15 +336,14 @@ public final class BrokerPlan {
   }
 
   /// The plan's handlers for the messages of one event loop.
-  private final class LoopMessages implements LoopSessions.Plan {
+  final class LoopMessages {
     private final int index;
 
     LoopMessages(int index) {
       this.index = index;
     }
 
-    @Override
-    public void onReport(LoopReport report) {
+    void onReport(LoopReport report) {
       post(
           () -> {
             sessions.addAndGet(report.sessions() - rows.get(index).report.sessions());
@@ -354,8 +353,8 @@ public final class BrokerPlan {
           });
     }
 
-    @Override
-    public void onStop(int tag) {
+    /// The bridge with this tag stops.
+    void onStop(int tag) {
       post(
           () -> {
             known.onStop(tag);
@@ -364,13 +363,14 @@ public final class BrokerPlan {
           });
     }
 
-    @Override
-    public void onServiceMissing() {
+    /// Callers wait for a bridge with their service.
+    void onServiceMissing() {
       post(() -> search.onServiceMissing(loop.nowMs()));
     }
 
-    @Override
-    public void onRefusedByAll() {
+    /// A caller was refused by each bridge that this loop has. [LoopSessions#onSearchEnd] has to
+    /// follow.
+    void onRefusedByAll() {
       post(
           () -> {
             rows.get(index).awaitsSearch = true;
@@ -379,8 +379,7 @@ public final class BrokerPlan {
           });
     }
 
-    @Override
-    public void onRelayStop(Route route) {
+    void onRelayStop(Route route) {
       post(
           () -> {
             dials.routes().onLost(route, loop.nowMs());
@@ -388,13 +387,13 @@ public final class BrokerPlan {
           });
     }
 
-    @Override
-    public void onLost(Route route) {
+    /// A tunnel through this route has failed.
+    void onLost(Route route) {
       post(() -> dials.routes().onLost(route, loop.nowMs()));
     }
 
-    @Override
-    public void onNotStarted(Caller caller) {
+    /// No session of this loop can take the caller.
+    void onNotStarted(Caller caller) {
       caller.moveTo(
           loop,
           () -> {

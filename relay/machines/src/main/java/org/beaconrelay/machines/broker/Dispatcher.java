@@ -21,7 +21,7 @@ import org.beaconrelay.machines.tunnel.BrokerTunnel;
 /// **Thread:** its loop.
 final class Dispatcher {
   private final Loop loop;
-  private final LoopSessions.Plan plan;
+  private final BrokerPlan.LoopMessages plan;
   private final SequencedCollection<SessionRow> sessions;
   private final PeerBudget budget;
   private final Events events;
@@ -43,7 +43,7 @@ final class Dispatcher {
   /// @param alarm makes the loop call [#reconcile]
   Dispatcher(
       Loop loop,
-      LoopSessions.Plan plan,
+      BrokerPlan.LoopMessages plan,
       SequencedCollection<SessionRow> sessions,
       PeerBudget budget,
       Events events,

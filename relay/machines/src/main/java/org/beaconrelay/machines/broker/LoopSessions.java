@@ -32,29 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** its loop, except where a method says otherwise.
 final class LoopSessions implements Dial.Host {
-  /// The messages that an event loop sends to the plan.
-  interface Plan {
-    void onReport(LoopReport report);
-
-    /// A tunnel through this route has failed.
-    void onLost(Route route);
-
-    void onRelayStop(Route route);
-
-    /// No session of this loop can take the caller.
-    void onNotStarted(Caller caller);
-
-    /// The bridge with this tag stops.
-    void onStop(int tag);
-
-    /// A caller was refused by each bridge that this loop has. [#onSearchEnd] has to follow.
-    void onRefusedByAll();
-
-    /// Callers wait for a bridge with their service.
-    void onServiceMissing();
-  }
-
-  final Plan plan;
+  final BrokerPlan.LoopMessages plan;
   final Events events;
   final BrokerLimits limits;
   private final Loop loop;
@@ -78,7 +56,12 @@ final class LoopSessions implements Dial.Host {
 
   private boolean isClosed;
 
-  LoopSessions(Loop loop, Plan plan, PeerBudget budget, Events events, BrokerLimits limits) {
+  LoopSessions(
+      Loop loop,
+      BrokerPlan.LoopMessages plan,
+      PeerBudget budget,
+      Events events,
+      BrokerLimits limits) {
     this.loop = loop;
     this.plan = plan;
     this.budget = budget;
@@ -134,7 +117,7 @@ final class LoopSessions implements Dial.Host {
     post(() -> goneTags = tags);
   }
 
-  /// Answers [Plan#onRefusedByAll].
+  /// Answers [BrokerPlan.LoopMessages#onRefusedByAll].
   void onSearchEnd() {
     post(dispatcher::onSearchEnd);
   }
