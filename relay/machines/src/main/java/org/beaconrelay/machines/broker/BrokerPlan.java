@@ -118,16 +118,16 @@ public final class BrokerPlan {
 
   /// The callers that are connected, or wait for a tunnel.
   public int openCallers() {
-    return callers.open();
+    return callers.room.open();
   }
 
   /// The callers that wait because `--max-connections` are open.
   public int waitingCallers() {
-    return callers.waiting();
+    return callers.room.waiting();
   }
 
   public int maxConnections() {
-    return callers.limit();
+    return callers.room.limit;
   }
 
   public int sessions() {
@@ -245,7 +245,7 @@ public final class BrokerPlan {
   /// Skips `reconcile` for most callers: they find a session at once, and change nothing that it
   /// looks at.
   private void afterCallersChanged() {
-    if (phase == Phase.CLOSED || !callers.giveTo(activeLoops) || callers.waiting() > 0) {
+    if (phase == Phase.CLOSED || !callers.giveTo(activeLoops) || callers.room.waiting() > 0) {
       reconcile(loop.nowMs());
     }
   }

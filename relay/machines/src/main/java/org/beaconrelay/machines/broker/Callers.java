@@ -36,7 +36,7 @@ final class Callers {
   private final BrokerLimits limits;
   private final Events events;
   private final Set<Caller> all = new LinkedHashSet<>();
-  private final CallerRoom room;
+  final CallerRoom room;
   private final NavigableSet<Caller> forTunnel =
       new TreeSet<>(
           comparingLong((Caller caller) -> caller.deadlineMs)
@@ -51,11 +51,6 @@ final class Callers {
     this.limits = limits;
     this.events = events;
     this.room = new CallerRoom(limits.maxConnections());
-  }
-
-  /// The value of `--max-connections`. Any thread.
-  int limit() {
-    return room.limit;
   }
 
   /// A lower limit ends no connection.
@@ -98,16 +93,6 @@ final class Callers {
       caller.local.socket().execute(() -> caller.local.reset(ResetReason.DENIED));
     }
     return withdrawn.isEmpty() ? Alarm.NEVER : withdrawn.firstEntry().getValue();
-  }
-
-  /// The number of callers that have room. Any thread.
-  int open() {
-    return room.open();
-  }
-
-  /// The number of callers that wait for room. Any thread.
-  int waiting() {
-    return room.waiting();
   }
 
   /// See [LocalSocket#resetWhenQuiet].
