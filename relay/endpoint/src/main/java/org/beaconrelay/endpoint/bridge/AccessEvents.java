@@ -21,16 +21,9 @@ import org.beaconrelay.machines.tunnel.ServiceOffer;
 /// Creates an [AccessEvent] for each decision of a bridge, and for the end of each connection.
 ///
 /// **Thread:** any.
-final class AccessEvents implements AccessListener {
-  private final String tag;
-  private final Consumer<AccessEvent> log;
-
-  /// @param log must not block
-  AccessEvents(String tag, Consumer<AccessEvent> log) {
-    this.tag = tag;
-    this.log = log;
-  }
-
+///
+/// @param log must not block
+record AccessEvents(String tag, Consumer<AccessEvent> log) implements AccessListener {
   @Override
   public void onOpened(
       TunnelPeer peer, Service service, OpenRequest request, LocalSocket leg, long connectNs) {

@@ -16,15 +16,7 @@ import org.beaconrelay.machines.tunnel.OpenRequest;
 /// log. So both have the same events.
 ///
 /// **Thread:** any.
-final class TrafficEvents implements AccessListener {
-  private final TrafficLedger ledger;
-  private final AccessListener next;
-
-  TrafficEvents(TrafficLedger ledger, AccessListener next) {
-    this.ledger = ledger;
-    this.next = next;
-  }
-
+record TrafficEvents(TrafficLedger ledger, AccessListener next) implements AccessListener {
   @Override
   public void onOpened(
       TunnelPeer peer, Service service, OpenRequest request, LocalSocket leg, long connectNs) {

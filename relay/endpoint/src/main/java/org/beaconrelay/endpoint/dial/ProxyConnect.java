@@ -14,7 +14,7 @@ import org.beaconrelay.base.net.HostPort;
 
 /// The CONNECT request to an HTTP proxy, and its answer (RFC 9110, section 9.3.6). The proxy gets
 /// the name of the relay, so only the proxy has to resolve it.
-final class ProxyConnect {
+record ProxyConnect(HttpProxy proxy, HostPort relay) {
   private static final int MAX_ANSWER_BYTES = 16 << 10;
   private static final ByteBuf END_OF_HEAD =
       Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("\r\n\r\n", StandardCharsets.US_ASCII));
@@ -23,14 +23,6 @@ final class ProxyConnect {
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([1-9][0-9]{2})\\b");
   private static final Pattern BASIC =
       Pattern.compile("(?im)^proxy-authenticate:(.*,)?\\s*basic\\b");
-
-  private final HttpProxy proxy;
-  private final HostPort relay;
-
-  ProxyConnect(HttpProxy proxy, HostPort relay) {
-    this.proxy = proxy;
-    this.relay = relay;
-  }
 
   byte[] request() {
     String login =

@@ -13,18 +13,9 @@ import org.beaconrelay.protocol.BridgeTag;
 /// succeed, and tells the operator why there is no tunnel.
 ///
 /// **Thread:** the loop of the plan.
-final class DialOutlook {
-  private final Set<Dial> running;
-  private final Routes routes;
-  private final DialProblems problems;
-
-  /// @param running a view of the dials in progress
-  DialOutlook(Set<Dial> running, Routes routes, DialProblems problems) {
-    this.running = running;
-    this.routes = routes;
-    this.problems = problems;
-  }
-
+///
+/// @param running a view of the dials in progress
+record DialOutlook(Set<Dial> running, Routes routes, DialProblems problems) {
   /// Whether no dial runs, and none can begin before this time.
   boolean isHopelessUntil(long ms) {
     return running.isEmpty() && routes.arePausedUntil(ms);
