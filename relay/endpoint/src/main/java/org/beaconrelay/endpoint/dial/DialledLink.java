@@ -93,14 +93,14 @@ public final class DialledLink implements AutoCloseable {
   ///
   /// @throws BeyondProxyException if the proxy works, but cannot reach the relay
   public void awaitProxy() throws IOException {
-    Waits.await(handshake.connected(), ANSWER_TIMEOUT);
+    Waits.await(handshake.connected, ANSWER_TIMEOUT);
   }
 
   /// Waits until the link can announce: a proxy has connected it, and the handshake of the outer
   /// TLS is done.
   public void awaitReady() throws IOException {
     try {
-      Waits.await(handshake.ready(), ANSWER_TIMEOUT);
+      Waits.await(handshake.ready, ANSWER_TIMEOUT);
     } catch (SocketTimeoutException e) {
       throw new IOException(
           "TCP has connected, but the handshake got no answer in time. If the relay runs, the path"
@@ -113,7 +113,7 @@ public final class DialledLink implements AutoCloseable {
 
   /// The outer TLS, after [#awaitReady]; null if there is none.
   public @Nullable OuterTls outerTls() {
-    return handshake.outerTls();
+    return handshake.outerTls;
   }
 
   /// Whether the relay has asked for a proof so far, in the outer TLS or by a challenge.
@@ -174,7 +174,7 @@ public final class DialledLink implements AutoCloseable {
 
   /// Whether the relay has told this link to wait behind many other brokers.
   public boolean isQueued() {
-    return handshake.isQueued();
+    return handshake.isQueued;
   }
 
   /// Asks the relay which bridges wait. The link is of no further use.
@@ -182,7 +182,7 @@ public final class DialledLink implements AutoCloseable {
   /// @throws RejectedException if the relay rejects the announce
   public BridgeList list() throws IOException {
     awaitPaired(BridgeTag.LIST, 0, () -> {});
-    return Objects.requireNonNull(handshake.list());
+    return Objects.requireNonNull(handshake.list);
   }
 
   /// Asks whether the relay allows an info_hash and this address, without a certificate. The link

@@ -38,35 +38,26 @@ final class RelayHandshake implements LinkHandler {
   /// Null except during the handshake of the outer TLS.
   private @Nullable SSLEngine engine;
 
-  private final CompletableFuture<Void> connected = new CompletableFuture<>();
-  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  /// Completes when TCP leads to the relay, through the proxy if there is one.
+  final CompletableFuture<Void> connected = new CompletableFuture<>();
+
+  /// Completes when the link can announce. Fails if the relay is not trusted.
+  final CompletableFuture<Void> ready = new CompletableFuture<>();
+
   private final CompletableFuture<Void> paired = new CompletableFuture<>();
   private @Nullable RelayExchange exchange;
   private Runnable onWaiting = () -> {};
-  private volatile boolean isQueued;
-  private volatile @Nullable BridgeList list;
-  private volatile @Nullable OuterTls outerTls;
+  volatile boolean isQueued;
+  volatile @Nullable BridgeList list;
+
+  /// Null until [#ready], and without outer TLS.
+  volatile @Nullable OuterTls outerTls;
 
   /// @param newTls see [LinkDialler#newEngine]. It runs only when TCP leads to the relay, so that
   ///   the dials to a relay that is down cost little.
   RelayHandshake(IoLoop loop, Descriptor descriptor, Supplier<@Nullable SSLEngine> newTls) {
     this.socket = new LinkSocket(loop, descriptor, this);
     this.newTls = newTls;
-  }
-
-  /// Completes when TCP leads to the relay, through the proxy if there is one.
-  CompletableFuture<Void> connected() {
-    return connected;
-  }
-
-  /// Null until [#ready], and without outer TLS.
-  @Nullable OuterTls outerTls() {
-    return outerTls;
-  }
-
-  /// Completes when the link can announce. Fails if the relay is not trusted.
-  CompletableFuture<Void> ready() {
-    return ready;
   }
 
   /// TCP has connected.
@@ -135,14 +126,6 @@ final class RelayHandshake implements LinkHandler {
           }
         });
     return paired;
-  }
-
-  boolean isQueued() {
-    return isQueued;
-  }
-
-  @Nullable BridgeList list() {
-    return list;
   }
 
   @Override
