@@ -109,22 +109,15 @@ record Disclosure(String at, List<Map<LinkField, String>> links, long unwrittenR
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(summary());
-    lines.addAll(linkLines());
+    addLinks(lines);
     lines.add("");
-    lines.addAll(whatElse());
+    lines.add("This is everything that the relay knows about open links.");
+    lines.add(
+        unwrittenRecords == 0
+            ? "Closed ones stay for 5 s in the byte rates of their bridge CA."
+            : "It also has %s of closed links, not yet written to its connection log."
+                .formatted(unwrittenRecords == 1 ? "1 record" : unwrittenRecords + " records"));
     return lines;
-  }
-
-  private List<String> whatElse() {
-    if (unwrittenRecords == 0) {
-      return List.of(
-          "This is everything that the relay knows about open links.",
-          "Closed ones stay for 5 s in the byte rates of their bridge CA.");
-    }
-    return List.of(
-        "This is everything that the relay knows about open links.",
-        "It also has %s of closed links, not yet written to its connection log."
-            .formatted(unwrittenRecords == 1 ? "1 record" : unwrittenRecords + " records"));
   }
 
   private String summary() {
@@ -136,8 +129,7 @@ record Disclosure(String at, List<Map<LinkField, String>> links, long unwrittenR
   }
 
   /// The links below their info_hash.
-  private List<String> linkLines() {
-    List<String> lines = new ArrayList<>();
+  private void addLinks(List<String> lines) {
     String heading = null;
     for (Map<LinkField, String> link : links.stream().sorted(ORDER).toList()) {
       String infoHash = link.getOrDefault(LinkField.INFO_HASH, "-");
@@ -146,18 +138,13 @@ record Disclosure(String at, List<Map<LinkField, String>> links, long unwrittenR
         lines.add(field(LinkField.INFO_HASH, infoHash));
         heading = infoHash;
       }
-      addLink(lines, link);
+      Row.print(
+          BESIDE_HASH.stream()
+              .filter(link::containsKey)
+              .map(field -> field(field, link.get(field)))
+              .toList(),
+          lines::add);
     }
-    return lines;
-  }
-
-  private static void addLink(List<String> lines, Map<LinkField, String> link) {
-    Row.print(
-        BESIDE_HASH.stream()
-            .filter(link::containsKey)
-            .map(field -> field(field, link.get(field)))
-            .toList(),
-        lines::add);
   }
 
   private static String field(LinkField field, @Nullable String value) {
