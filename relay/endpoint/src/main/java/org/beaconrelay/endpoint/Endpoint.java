@@ -41,9 +41,7 @@ public interface Endpoint extends AutoCloseable {
   /// Like [#status], but first checks what an idle endpoint learns only late.
   ///
   /// @throws InterruptedException if the thread is interrupted while it waits
-  default EndpointStatus freshStatus(Duration atMost) throws InterruptedException {
-    return status();
-  }
+  EndpointStatus freshStatus(Duration atMost) throws InterruptedException;
 
   /// The counters of its traffic since the start.
   TrafficLedger traffic();

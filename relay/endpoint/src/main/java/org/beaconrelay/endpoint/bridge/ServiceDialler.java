@@ -77,11 +77,6 @@ final class ServiceDialler implements Service {
 
   /// @param sockets gets each connection
   ServiceDialler(
-      NamedService service, OpenSockets sockets, MemoryBudget memory, EventRecord events) {
-    this(service, sockets, memory, events, System::nanoTime);
-  }
-
-  ServiceDialler(
       NamedService service,
       OpenSockets sockets,
       MemoryBudget memory,

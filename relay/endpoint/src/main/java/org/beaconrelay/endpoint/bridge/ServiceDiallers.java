@@ -65,7 +65,7 @@ final class ServiceDiallers {
     ServiceDialler kept = table.find(service.offeredName());
     return kept != null && kept.service.equals(service)
         ? kept
-        : new ServiceDialler(service, sockets, memory, events);
+        : new ServiceDialler(service, sockets, memory, events, System::nanoTime);
   }
 
   /// See [Bridge#prepareServices].

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.broker;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.TunnelsByRelay;
@@ -42,7 +43,8 @@ record BrokerStatus(
         dialler.tunnels.counts(),
         dialler.tunnels::countKeyExchanges,
         events.sessions(plan.sessions(), memory, nowMs, TunnelsByRelay.roundTrips(tunnels)),
-        events.connections(plan.openCallers(), plan.waitingCallers(), plan.maxConnections()),
+        events.connections(
+            plan.openCallers(), plan.waitingCallers(), plan.maxConnections(), Map.of()),
         events.outages(),
         events.problems(),
         events.last(),

@@ -130,10 +130,6 @@ public final class EventRecord implements EndpointObserver, Events {
         roundTrips);
   }
 
-  public EndpointStatus.Connections connections(int open, int waiting, int limit) {
-    return connections(open, waiting, limit, Map.of());
-  }
-
   public EndpointStatus.Connections connections(
       int open, int waiting, int limit, Map<String, Integer> serviceLimits) {
     return new EndpointStatus.Connections(

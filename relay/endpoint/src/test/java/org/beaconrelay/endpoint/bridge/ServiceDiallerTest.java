@@ -139,7 +139,8 @@ final class ServiceDiallerTest {
             new NamedService("", new ServiceAddress.Unix(socket.toString())),
             new OpenSockets(),
             new MemoryBudget(1 << 20),
-            new EventRecord(new RecordingObserver()));
+            new EventRecord(new RecordingObserver()),
+            System::nanoTime);
     List<Boolean> told = new CopyOnWriteArrayList<>();
     Consumer<String> health = service.expectHealth();
     service.start(told::add);
@@ -191,7 +192,8 @@ final class ServiceDiallerTest {
         new NamedService("db", new ServiceAddress.Unix(path), header, true, null),
         new OpenSockets(),
         new MemoryBudget(1 << 20),
-        new EventRecord(new RecordingObserver()));
+        new EventRecord(new RecordingObserver()),
+        System::nanoTime);
   }
 
   @Test
@@ -215,7 +217,8 @@ final class ServiceDiallerTest {
                 "", new ServiceAddress.Tcp(new HostPort("127.0.0.1", address.getPort()))),
             new OpenSockets(),
             new MemoryBudget(1 << 20),
-            new EventRecord(new RecordingObserver()));
+            new EventRecord(new RecordingObserver()),
+            System::nanoTime);
     for (int round = 0; round < rounds; round++) {
       assertThat(passesCheck(service)).isFalse();
       try (ServerSocketChannel server = ServerSocketChannel.open().bind(address)) {

@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.beaconrelay.base.threads.Failures;
@@ -100,7 +101,7 @@ final class IoLoopTest {
           });
       Patience.until(RealSockets.PATIENCE, "it is reset", () -> !socket.isOpen());
     }
-    assertThat(events.connections(0, 0, 0).reset()).containsEntry(reason, 1L);
+    assertThat(events.connections(0, 0, 0, Map.of()).reset()).containsEntry(reason, 1L);
   }
 
   private static void assertIsReset(InetSocketAddress address) {

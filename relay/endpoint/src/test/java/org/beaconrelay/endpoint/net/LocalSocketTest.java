@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.machines.ResetReason;
@@ -88,7 +89,8 @@ final class LocalSocketTest {
     } finally {
       loops.stop();
     }
-    assertThat(events.connections(0, 0, 0).reset()).containsEntry(ResetReason.OUT_OF_MEMORY, 1L);
+    assertThat(events.connections(0, 0, 0, Map.of()).reset())
+        .containsEntry(ResetReason.OUT_OF_MEMORY, 1L);
     assertThat(sent).containsOnly("RESET");
   }
 
