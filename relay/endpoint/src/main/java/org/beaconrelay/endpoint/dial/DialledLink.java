@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.base.pki.Sha256;
 import org.beaconrelay.base.threads.Waits;
@@ -234,26 +235,26 @@ public final class DialledLink implements AutoCloseable {
     socket().execute(() -> socket().probe(true));
   }
 
-  /// Begins the tunnel of a link.
-  public interface TunnelFactory {
-    /// Runs on the event loop of the link, before its first frame is read.
-    ///
-    /// @return the handler for what the counterpart sends
-    LinkHandler create(OpenTunnel tunnel) throws IOException;
-  }
-
   /// Does the end-to-end handshake with the counterpart of a paired link.
   ///
+  /// @param factory creates the handler for what the counterpart sends. It runs on the event loop
+  ///   of the link, before its first frame is read.
   /// @return the handler that `factory` has created
   /// @throws IOException if the counterpart does not prove its role in time; the message says why
-  public LinkHandler secure(EndToEndTls endToEnd, TunnelFactory factory) throws IOException {
+  public LinkHandler secure(EndToEndTls endToEnd, Function<OpenTunnel, LinkHandler> factory)
+      throws IOException {
     return secure(endToEnd, endToEnd.timeout(), factory);
   }
 
   /// The same with another timeout than that of `endToEnd`.
-  public LinkHandler secure(EndToEndTls endToEnd, Duration timeout, TunnelFactory factory)
+  public LinkHandler secure(
+      EndToEndTls endToEnd, Duration timeout, Function<OpenTunnel, LinkHandler> factory)
       throws IOException {
-    EndToEndHandshake end = new EndToEndHandshake(socket(), endToEnd, replica, pin(), factory);
+    EndToEndHandshake end =
+        new EndToEndHandshake(
+            socket(),
+            endToEnd,
+            tls -> factory.apply(new OpenTunnel(socket(), replica, pin(), tls)));
     return Waits.await(
         Waits.await(socket().loop().submit(() -> end.begin(handshake.takeUnread())), timeout),
         timeout);

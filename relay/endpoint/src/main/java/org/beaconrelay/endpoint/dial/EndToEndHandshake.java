@@ -7,11 +7,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndToEndTls.Agreement;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of a link until the end-to-end handshake is done. Then the handler of a tunnel takes
@@ -21,22 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class EndToEndHandshake implements LinkHandler {
   private final LinkSocket socket;
   private final EndToEndTls endToEnd;
-  private final Replica replica;
-  private final String pin;
-  private final DialledLink.TunnelFactory factory;
+  private final Function<Agreement, LinkHandler> factory;
   private final CompletableFuture<LinkHandler> tunnel = new CompletableFuture<>();
   private @Nullable SSLEngine engine;
 
   EndToEndHandshake(
-      LinkSocket socket,
-      EndToEndTls endToEnd,
-      Replica replica,
-      String pin,
-      DialledLink.TunnelFactory factory) {
+      LinkSocket socket, EndToEndTls endToEnd, Function<Agreement, LinkHandler> factory) {
     this.socket = socket;
     this.endToEnd = endToEnd;
-    this.replica = replica;
-    this.pin = pin;
     this.factory = factory;
   }
 
@@ -54,9 +48,7 @@ final class EndToEndHandshake implements LinkHandler {
 
   @Override
   public void onHandshake() throws IOException {
-    LinkHandler handler =
-        factory.create(
-            new OpenTunnel(socket, replica, pin, endToEnd.check(requireNonNull(engine))));
+    LinkHandler handler = factory.apply(endToEnd.check(requireNonNull(engine)));
     socket.setHandler(handler);
     tunnel.complete(handler);
   }
