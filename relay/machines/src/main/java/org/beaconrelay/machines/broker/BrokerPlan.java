@@ -148,7 +148,7 @@ public final class BrokerPlan {
 
   /// The broker has got its first certificate, a new certificate, or other relays. Any thread.
   public void onAccess() {
-    post(
+    dials.post(
         () -> {
           phase = phase == Phase.CLOSED ? phase : Phase.SERVING;
           deniedUntilMs = Long.MIN_VALUE;
@@ -163,7 +163,7 @@ public final class BrokerPlan {
   ///
   /// @param drainTimeout their connections are reset after this time; [Duration#ZERO]: never
   public void leaveBridges(Duration drainTimeout) {
-    post(
+    dials.post(
         () -> {
           long endMs = endOf(drainTimeout);
           dials.cancelAll();
@@ -196,7 +196,7 @@ public final class BrokerPlan {
 
   /// The broker has only an enrolment certificate again. Its tunnels stay. Any thread.
   public void onEnrolling() {
-    post(
+    dials.post(
         () -> {
           phase = phase == Phase.CLOSED ? phase : Phase.ENROLLING;
           dials.cancelAll();
@@ -210,7 +210,7 @@ public final class BrokerPlan {
 
   /// Dials and looks for further bridges as for a caller that waits for its service. Any thread.
   public void seekServices() {
-    post(
+    dials.post(
         () -> {
           jitter.endDeferral();
           search.onServiceMissing(loop.nowMs());
@@ -219,7 +219,7 @@ public final class BrokerPlan {
 
   /// Answers [BrokerCommands#lookUp]. Any thread.
   public void onRoutes(List<? extends Route> routes) {
-    post(() -> dials.onRoutes(routes, loop.nowMs()));
+    dials.post(() -> dials.onRoutes(routes, loop.nowMs()));
   }
 
   /// @param local its socket must be on the loop of the plan
@@ -260,14 +260,6 @@ public final class BrokerPlan {
     phase = Phase.CLOSED;
     rows.forEach(row -> row.sessions.close());
     reconcile(loop.nowMs());
-  }
-
-  private void post(Runnable event) {
-    loop.execute(
-        () -> {
-          event.run();
-          reconcile(loop.nowMs());
-        });
   }
 
   /// The plan's handlers for the results of its [Dials].
@@ -344,7 +336,7 @@ public final class BrokerPlan {
     }
 
     void onReport(LoopReport report) {
-      post(
+      dials.post(
           () -> {
             sessions.addAndGet(report.sessions() - rows.get(index).report.sessions());
             rows.get(index).report = report;
@@ -355,7 +347,7 @@ public final class BrokerPlan {
 
     /// The bridge with this tag stops.
     void onStop(int tag) {
-      post(
+      dials.post(
           () -> {
             known.onStop(tag);
             jitter.onPlannedStop(loop.nowMs());
@@ -365,13 +357,13 @@ public final class BrokerPlan {
 
     /// Callers wait for a bridge with their service.
     void onServiceMissing() {
-      post(() -> search.onServiceMissing(loop.nowMs()));
+      dials.post(() -> search.onServiceMissing(loop.nowMs()));
     }
 
     /// A caller was refused by each bridge that this loop has. [LoopSessions#onSearchEnd] has to
     /// follow.
     void onRefusedByAll() {
-      post(
+      dials.post(
           () -> {
             rows.get(index).awaitsSearch = true;
             search.makeUrgent(loop.nowMs());
@@ -380,7 +372,7 @@ public final class BrokerPlan {
     }
 
     void onRelayStop(Route route) {
-      post(
+      dials.post(
           () -> {
             dials.routes().onLost(route, loop.nowMs());
             jitter.onPlannedStop(loop.nowMs());
@@ -389,7 +381,7 @@ public final class BrokerPlan {
 
     /// A tunnel through this route has failed.
     void onLost(Route route) {
-      post(() -> dials.routes().onLost(route, loop.nowMs()));
+      dials.post(() -> dials.routes().onLost(route, loop.nowMs()));
     }
 
     /// No session of this loop can take the caller.

@@ -255,7 +255,7 @@ final class Dials {
 
   // ---- the steps of a dial
 
-  /// Any thread.
+  /// Runs an event on the loop, and then lets the owner reconcile. Any thread.
   void post(Runnable event) {
     loop.execute(
         () -> {
