@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import org.beaconrelay.base.threads.Change;
-import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.TrafficLedger;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -25,16 +23,6 @@ public interface Endpoint extends AutoCloseable {
   /// @throws IllegalArgumentException if the key cannot be used
   /// @throws IOException if the authorities for the relay cannot be loaded
   void renew(EndpointIdentity identity, RelayTrust trust) throws IOException;
-
-  /// Prepares the change to other relays, or to other trust in them. If a relay works now, one of
-  /// these has to. If a broker reaches a bridge now, it has to reach one through these. Blocks for
-  /// up to ten seconds. Do not [#renew] until the change is committed or aborted.
-  ///
-  /// Tunnels through a removed relay, or one whose pin is withdrawn, retire at the commit.
-  ///
-  /// @throws IOException if they do not work; its message has the cause for each relay
-  /// @throws InterruptedException if the thread is interrupted while it waits
-  void prepareRelays(RelayRoute next, Change change) throws IOException, InterruptedException;
 
   EndpointStatus status();
 

@@ -79,7 +79,11 @@ final class OtherRelaysIT {
 
   private static void change(Endpoint endpoint, RelayRoute next) throws Exception {
     try (Change change = new Change()) {
-      endpoint.prepareRelays(next, change);
+      if (endpoint instanceof Broker broker) {
+        broker.prepareRelays(next, broker.wantedListeners(), change);
+      } else {
+        ((Bridge) endpoint).prepareRelays(next, change);
+      }
       change.commit();
     }
   }
@@ -194,7 +198,7 @@ final class OtherRelaysIT {
             new RecordingObserver())) {
       second.awaitWaitingLinks(2);
       try (Change change = new Change()) {
-        rig.broker.prepareRelays(both(firstPin, secondPin), change);
+        rig.broker.prepareRelays(both(firstPin, secondPin), rig.broker.wantedListeners(), change);
         rig.broker.prepareListeners(
             List.of(withoutDb.getFirst(), new Listener(any, "db")),
             SocketAccess.DEFAULT,

@@ -19,7 +19,7 @@ import org.beaconrelay.machines.broker.BrokerPlan;
 /// **Thread:** any.
 record BrokerRelays(
     Relays relays, BrokerDialler dialler, Enroller enroller, BrokerPlan plan, IoLoop loop) {
-  /// See [org.beaconrelay.endpoint.Endpoint#prepareRelays].
+  /// See [Broker#prepareRelays].
   ///
   /// @param access with the trust of `next`
   /// @param services the services of the next listeners. Each that works now must keep a bridge.

@@ -50,7 +50,7 @@ public final class StoredIdentity extends BridgeIdentity {
   private final StoredList list;
   private final RecordChanges changes;
   private final SeenTimes seen;
-  private final BridgeRegister bridges;
+  final BridgeRegister bridges;
 
   private volatile long lookupNs;
   private volatile int upkeepPage;
@@ -171,10 +171,6 @@ public final class StoredIdentity extends BridgeIdentity {
   public List<String> forgetEarlierBridges() throws IOException {
     bridges.forgetEarlier();
     return bridges.read().stream().map(Bridge::name).toList();
-  }
-
-  BridgeRegister bridges() {
-    return bridges;
   }
 
   @Override

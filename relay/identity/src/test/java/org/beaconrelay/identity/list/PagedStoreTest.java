@@ -452,7 +452,7 @@ final class PagedStoreTest {
       register.join("crashes", () -> true);
       register.report(new StoredList.Head(head, ListHead.parse(head), false), () -> {});
     }
-    assertThat(open().bridges().read())
+    assertThat(open().bridges.read())
         .hasSize(BridgeRegister.MAX_BRIDGES)
         .extracting(Bridge::name)
         .containsOnlyOnce("further-bridges-whose-names-are-lost");

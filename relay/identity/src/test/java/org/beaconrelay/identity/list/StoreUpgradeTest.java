@@ -169,7 +169,7 @@ final class StoreUpgradeTest {
       assertThat(bridge.refresh()).containsExactlyInAnyOrderElementsOf(load.expected.values());
       load.assertNothingIsLost();
       assertThat(Records.inHead(store).brokers().values()).allMatch(it -> it.denied() != null);
-      assertThat(bridge.bridges().read()).containsExactly(BridgeRegister.EARLIER);
+      assertThat(bridge.bridges.read()).containsExactly(BridgeRegister.EARLIER);
     }
     assertThat(formatsAfterKill).hasSizeGreaterThan(ListPage.COUNT).contains(false, true);
   }
@@ -216,7 +216,7 @@ final class StoreUpgradeTest {
     StoredIdentity bridge = open();
 
     assertThat(bridge.all()).containsExactly(broker.withDenied(DenyReason.REVOKED), later);
-    assertThat(bridge.bridges().read()).isEmpty();
+    assertThat(bridge.bridges.read()).isEmpty();
   }
 
   @Test
@@ -310,7 +310,7 @@ final class StoreUpgradeTest {
     store.replace("brokers", before);
 
     assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
-    assertThat(open().bridges().read()).containsExactly(BridgeRegister.EARLIER);
+    assertThat(open().bridges.read()).containsExactly(BridgeRegister.EARLIER);
   }
 
   @Test
