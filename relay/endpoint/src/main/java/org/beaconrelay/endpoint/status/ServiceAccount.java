@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// **Thread:** any.
 final class ServiceAccount extends Account {
   final Set<ConnectionMeter> connections = ConcurrentHashMap.newKeySet();
-  final Durations.Recorder connect = new Durations.Recorder();
-  private final Durations.Recorder firstByte = new Durations.Recorder();
+  final TimeHistogram.Recorder connect = new TimeHistogram.Recorder();
+  private final TimeHistogram.Recorder firstByte = new TimeHistogram.Recorder();
   private final AtomicLong lastByteNs = new AtomicLong(Traffic.NO_TIME);
   private final AtomicLong unanswered = new AtomicLong();
   private final AtomicLong longestAnsweredNs = new AtomicLong(Traffic.NO_TIME);

@@ -118,7 +118,12 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
   /// @param firstByte the times from a caller's first byte to the service's first. There is none if
   ///   the service speaks first.
   public record ServiceRow(
-      String name, Counts counts, int open, Durations connect, Durations firstByte, Waits waits) {}
+      String name,
+      Counts counts,
+      int open,
+      TimeHistogram connect,
+      TimeHistogram firstByte,
+      Waits waits) {}
 
   /// Whether a service answers. A caller *waits* from its first byte until the service's first.
   /// Each component is also a field of the service in the JSON of `/status`.

@@ -133,7 +133,7 @@ final class TrafficLedgerTest {
     assertThat(service().waits().oldestRequestMs()).isZero();
     assertThat(service().firstByte().sumNs()).isEqualTo(25_000_000);
     assertThat(service().firstByte().count()).isOne();
-    assertThat(service().firstByte().counts().get(Durations.BOUNDS_MS.indexOf(25))).isOne();
+    assertThat(service().firstByte().counts().get(TimeHistogram.BOUNDS_MS.indexOf(25))).isOne();
     assertThat(service().connect().count()).isEqualTo(isAtBridge ? 1 : 0);
     assertThat(service().counts()).isEqualTo(new Counts(16, 101, 1, 0));
     assertThat(service().open()).isOne();

@@ -5,7 +5,7 @@ import static org.beaconrelay.endpoint.status.Traffic.orNull;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.base.text.JsonRecords.Inline;
-import org.beaconrelay.endpoint.status.Durations;
+import org.beaconrelay.endpoint.status.TimeHistogram;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.status.Traffic.BrokerRow;
 import org.beaconrelay.endpoint.status.Traffic.Counts;
@@ -53,7 +53,7 @@ public record TrafficTotals(
   }
 
   public record Times(long count, long sumUs, List<Long> buckets) {
-    private Times(Durations times) {
+    private Times(TimeHistogram times) {
       this(times.count(), TimeUnit.NANOSECONDS.toMicros(times.sumNs()), times.counts());
     }
   }
@@ -62,6 +62,6 @@ public record TrafficTotals(
     return new TrafficTotals(
         traffic.services().stream().map(Service::new).toList(),
         traffic.busiestBrokers(MAX_BROKERS).stream().map(Broker::new).toList(),
-        Durations.BOUNDS_MS);
+        TimeHistogram.BOUNDS_MS);
   }
 }

@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.http.Response;
-import org.beaconrelay.endpoint.status.Durations;
+import org.beaconrelay.endpoint.status.TimeHistogram;
 import org.beaconrelay.server.metrics.Histogram;
 
 /// A metric of Prometheus. A test compares all of them with the tables in docs/metrics.md.
@@ -122,9 +122,9 @@ public record Metric<S>(
 
   /// @param times for each value of the only label
   static <S> Metric<S> histograms(
-      String key, String label, String doc, Function<S, Map<String, Durations>> times) {
+      String key, String label, String doc, Function<S, Map<String, TimeHistogram>> times) {
     MetricMetadata about = new MetricMetadata(key, doc);
-    Function<Map.Entry<String, Durations>, HistogramDataPointSnapshot> point =
+    Function<Map.Entry<String, TimeHistogram>, HistogramDataPointSnapshot> point =
         each -> point(each.getValue(), Labels.of(label, each.getKey()));
     Function<S, MetricSnapshot> reader =
         source ->
@@ -133,10 +133,10 @@ public record Metric<S>(
     return new Metric<>(key, Type.HISTOGRAM, label, doc, reader);
   }
 
-  private static HistogramDataPointSnapshot point(Durations times, Labels labels) {
+  private static HistogramDataPointSnapshot point(TimeHistogram times, Labels labels) {
     List<Double> bounds =
         Stream.concat(
-                Durations.BOUNDS_MS.stream().map(ms -> ms / 1_000.0),
+                TimeHistogram.BOUNDS_MS.stream().map(ms -> ms / 1_000.0),
                 Stream.of(Double.POSITIVE_INFINITY))
             .toList();
     return new HistogramDataPointSnapshot(

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.metrics.Metric.Sample;
 import org.beaconrelay.base.text.Quoted;
-import org.beaconrelay.endpoint.status.Durations;
+import org.beaconrelay.endpoint.status.TimeHistogram;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.status.Traffic.BrokerRow;
 import org.beaconrelay.endpoint.status.Traffic.Counts;
@@ -124,7 +124,8 @@ public final class TrafficMetrics {
         traffic.brokers().stream().map(row -> new Sample(value.applyAsDouble(row), label(row)));
   }
 
-  private static Map<String, Durations> times(Traffic traffic, Function<ServiceRow, Durations> of) {
+  private static Map<String, TimeHistogram> times(
+      Traffic traffic, Function<ServiceRow, TimeHistogram> of) {
     return traffic.services().stream().collect(Collectors.toMap(ServiceRow::name, of));
   }
 }

@@ -23,7 +23,7 @@ import org.beaconrelay.app.admin.api.EndpointTrafficJson.Service;
 import org.beaconrelay.app.admin.api.EndpointTrafficJson.Services;
 import org.beaconrelay.app.admin.api.Selection;
 import org.beaconrelay.app.admin.api.Selection.Order;
-import org.beaconrelay.endpoint.status.Durations;
+import org.beaconrelay.endpoint.status.TimeHistogram;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.status.Traffic.BrokerRow;
 import org.beaconrelay.endpoint.status.Traffic.Counts;
@@ -134,9 +134,9 @@ public record TrafficRates(Role role, Traffic before, Traffic after, long elapse
   }
 
   /// @return null if no such time has ended between the readings
-  private @Nullable Long meanUs(ServiceRow row, Function<ServiceRow, Durations> which) {
+  private @Nullable Long meanUs(ServiceRow row, Function<ServiceRow, TimeHistogram> which) {
     ServiceRow earlier = earlier(row);
-    Durations added =
+    TimeHistogram added =
         earlier == null ? which.apply(row) : which.apply(row).minus(which.apply(earlier));
     return added.count() == 0 ? null : NANOSECONDS.toMicros(added.sumNs() / added.count());
   }

@@ -1,7 +1,7 @@
 package org.beaconrelay.app.admin.status;
 
 import java.util.List;
-import org.beaconrelay.endpoint.status.Durations;
+import org.beaconrelay.endpoint.status.TimeHistogram;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.status.Traffic.BrokerRow;
 import org.beaconrelay.endpoint.status.Traffic.Counts;
@@ -61,13 +61,13 @@ final class TrafficText {
     return text.toString();
   }
 
-  private static String describe(Durations times) {
+  private static String describe(TimeHistogram times) {
     return "%s (99 %%: %s)".formatted(quantile(times, 0.5), quantile(times, 0.99));
   }
 
   /// The bound of the bucket that has this share of the times in or below it.
-  private static String quantile(Durations times, double share) {
-    List<Integer> boundsMs = Durations.BOUNDS_MS;
+  private static String quantile(TimeHistogram times, double share) {
+    List<Integer> boundsMs = TimeHistogram.BOUNDS_MS;
     long left = (long) Math.ceil(share * times.count());
     for (int i = 0; i < boundsMs.size(); i++) {
       left -= times.counts().get(i);

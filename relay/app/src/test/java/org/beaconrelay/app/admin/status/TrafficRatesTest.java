@@ -12,8 +12,8 @@ import org.beaconrelay.app.admin.api.Selection;
 import org.beaconrelay.app.admin.api.Selection.Order;
 import org.beaconrelay.base.text.JsonText;
 import org.beaconrelay.base.text.JsonValue;
-import org.beaconrelay.endpoint.status.Durations;
 import org.beaconrelay.endpoint.status.OpenConnection;
+import org.beaconrelay.endpoint.status.TimeHistogram;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.status.Traffic.BrokerRow;
 import org.beaconrelay.endpoint.status.Traffic.Counts;
@@ -39,7 +39,7 @@ final class TrafficRatesTest {
   }
 
   private static ServiceRow service(String name, long answers, long sumMs, long oldestMs) {
-    Durations times = new Durations(List.of(answers), sumMs * 1_000_000);
+    TimeHistogram times = new TimeHistogram(List.of(answers), sumMs * 1_000_000);
     Waits waits = new Waits(oldestMs == 0 ? 0 : 1, oldestMs, 0L, 0, 0L, 0);
     return new ServiceRow(name, Counts.ZERO, 0, times, times, waits);
   }

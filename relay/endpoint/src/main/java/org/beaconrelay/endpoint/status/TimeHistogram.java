@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 /// A histogram of times.
 ///
 /// @param counts one for each of the [#BOUNDS_MS], not cumulative, and one for longer times
-public record Durations(List<Long> counts, long sumNs) {
+public record TimeHistogram(List<Long> counts, long sumNs) {
   /// The inclusive upper bound of each bucket.
   public static final List<Integer> BOUNDS_MS =
       List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000);
@@ -19,8 +19,8 @@ public record Durations(List<Long> counts, long sumNs) {
   }
 
   /// The times that were added after an earlier reading.
-  public Durations minus(Durations earlier) {
-    return new Durations(
+  public TimeHistogram minus(TimeHistogram earlier) {
+    return new TimeHistogram(
         IntStream.range(0, counts.size())
             .mapToObj(i -> counts.get(i) - earlier.counts.get(i))
             .toList(),
@@ -44,8 +44,8 @@ public record Durations(List<Long> counts, long sumNs) {
       sumNs.addAndGet(ns);
     }
 
-    Durations read() {
-      return new Durations(
+    TimeHistogram read() {
+      return new TimeHistogram(
           IntStream.range(0, counts.length()).mapToObj(counts::get).toList(), sumNs.get());
     }
   }
