@@ -18,10 +18,10 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.check.BrokerCheck;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathCheck;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.ServiceNames;
 import org.beaconrelay.endpoint.dial.RelayRoute;
@@ -264,7 +264,7 @@ final class CheckBridgesIT extends ClosesParts {
 
     assertThat(checking.get().lines(Status.FAIL))
         .singleElement()
-        .matches(line -> line.hop() == Hop.END_TO_END)
+        .matches(line -> line.hop() == PathHop.END_TO_END)
         .asString()
         .contains("the bridge speaks an unknown protocol");
   }

@@ -7,7 +7,7 @@ import org.beaconrelay.endpoint.net.ErrorText;
 final class BrokenHop extends Exception {
   private static final long serialVersionUID = 1L;
 
-  final Hop hop;
+  final PathHop hop;
   final String problem;
   final String advice;
 
@@ -17,20 +17,20 @@ final class BrokenHop extends Exception {
   }
 
   /// @param advice see [Line#advice]
-  BrokenHop(Hop hop, String problem, String advice) {
+  BrokenHop(PathHop hop, String problem, String advice) {
     super(problem);
     this.hop = hop;
     this.problem = problem;
     this.advice = advice;
   }
 
-  BrokenHop(Hop hop, IOException cause, String advice) {
+  BrokenHop(PathHop hop, IOException cause, String advice) {
     this(hop, ErrorText.of(cause), advice);
     initCause(cause);
   }
 
   /// Runs a step whose failure means that this hop is broken.
-  static <T> T unless(Hop hop, String advice, Step<T> step) throws BrokenHop {
+  static <T> T unless(PathHop hop, String advice, Step<T> step) throws BrokenHop {
     try {
       return step.run();
     } catch (IOException e) {

@@ -67,7 +67,7 @@ public final class BrokerCheck {
     } catch (BrokenHop e) {
       own.fail(e);
     }
-    List<Hop> hops = new ArrayList<>(List.of(Hop.OUTER_TLS, Hop.PROOF));
+    List<PathHop> hops = new ArrayList<>(List.of(PathHop.OUTER_TLS, PathHop.PROOF));
     hops.addAll(hopsOfBridge());
     EachAddress.Walk walk = credentials.isUsable(now) ? this::walk : this::walkWithoutCertificate;
     List<Section> sections = new ArrayList<>(List.of(new Section("identity", own.toList())));
@@ -77,14 +77,15 @@ public final class BrokerCheck {
     return new Report(verdict.applyTo(sections), roots.toList(), verdict.reach());
   }
 
-  private List<Hop> hopsOfBridge() {
+  private List<PathHop> hopsOfBridge() {
     return Stream.concat(
-            Stream.of(Hop.PAIRING, Hop.END_TO_END, Hop.ACCESS), hopsWithCertificate().stream())
+            Stream.of(PathHop.PAIRING, PathHop.END_TO_END, PathHop.ACCESS),
+            hopsWithCertificate().stream())
         .toList();
   }
 
-  private List<Hop> hopsWithCertificate() {
-    return Stream.concat(Stream.of(Hop.OFFER), services.hops().stream()).toList();
+  private List<PathHop> hopsWithCertificate() {
+    return Stream.concat(Stream.of(PathHop.OFFER), services.hops().stream()).toList();
   }
 
   private void walkWithoutCertificate(Replica replica, Lines lines) throws BrokenHop {
@@ -120,7 +121,7 @@ public final class BrokerCheck {
       if (!credentials.mayEnrol()) {
         if (credentials.isOneTimeInvitation()) {
           lines.doubt(
-              Hop.ACCESS,
+              PathHop.ACCESS,
               "the bridge knows this invitation, but does not tell whether it was used",
               "If `beacon brokers` says `invited`, start one broker with it. Otherwise check with"
                   + " the --identity of the broker that has used it. Another broker with it, or a"
@@ -136,7 +137,7 @@ public final class BrokerCheck {
     } finally {
       OpenSockets.awaitClosed(List.of(enrolment.socket()));
     }
-    lines.ok(Hop.ENROLMENT, "the reusable invitation got a certificate, only in memory");
+    lines.ok(PathHop.ENROLMENT, "the reusable invitation got a certificate, only in memory");
     Lines unshown = new Lines();
     unshown.beginBridge(lines.bridge());
     try (TunnelProbe bridge = bridges.open(replica, tag, credentials.identity(), unshown)) {
@@ -147,7 +148,7 @@ public final class BrokerCheck {
   /// The [Verdict] decides later whether the offer is enough.
   private ServiceOffer checkServices(TunnelProbe bridge, Lines lines) {
     ServiceOffer offer = bridge.offer();
-    lines.ok(Hop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
+    lines.ok(PathHop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
     String connected = "the bridge has connected, through " + EndToEndTls.SHARED_ALPN;
     for (String service : offer.names()) {
       if (services.check(service, () -> connect(bridge, service), connected, lines)
@@ -155,7 +156,7 @@ public final class BrokerCheck {
         lines.fail(
             service,
             new BrokenHop(
-                Hop.HEALTH,
+                PathHop.HEALTH,
                 "the bridge connects, but its health check of the service fails",
                 "Unseal the node, or correct --health-check at the bridge. Run `beacon check`"
                     + " beside the bridge"));
@@ -169,7 +170,7 @@ public final class BrokerCheck {
       return tunnel.connect(service, SERVICE_TIMEOUT);
     } catch (TunnelProbe.RefusedException e) {
       throw new BrokenHop(
-          Hop.SERVICE,
+          PathHop.SERVICE,
           e,
           switch (e.reason) {
             case SERVICE_UNREACHABLE ->
@@ -182,7 +183,7 @@ public final class BrokerCheck {
           });
     } catch (IOException e) {
       throw new BrokenHop(
-          Hop.SERVICE, e, "See the bridge's log. It may have reached its --max-connections");
+          PathHop.SERVICE, e, "See the bridge's log. It may have reached its --max-connections");
     }
   }
 }

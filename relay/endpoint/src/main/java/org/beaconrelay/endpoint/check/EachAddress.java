@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The loop over all addresses of all relays. Each address gets a section of the report.
 ///
 /// @param hops the hops that `walk` tests behind TCP
-record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
+record EachAddress(RelayRoute route, List<PathHop> hops, Walk walk) {
   static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(15);
 
   /// Tests the hops behind the name.
@@ -45,7 +45,7 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
     try {
       addresses =
           BrokenHop.unless(
-              Hop.NAME,
+              PathHop.NAME,
               "Check %s in %s, and the DNS of this host".formatted(target.host(), option),
               () -> HostNames.resolve(target.host(), LOOKUP_TIMEOUT));
     } catch (BrokenHop e) {
@@ -57,7 +57,7 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
     for (InetAddress address : addresses) {
       String ip = NetUtil.toAddressString(address);
       String among = addresses.size() == 1 ? "" : ", one of %d".formatted(addresses.size());
-      lines.ok(Hop.NAME, name.equals(ip) ? "is an address" : name + " is " + ip + among);
+      lines.ok(PathHop.NAME, name.equals(ip) ? "is an address" : name + " is " + ip + among);
       Replica replica = new Replica(relay, new InetSocketAddress(address, target.port()), proxy);
       try {
         walk.through(replica, lines);
@@ -71,8 +71,9 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
     return withOneFamilyExcused(walked);
   }
 
-  private List<Hop> planned(@Nullable HttpProxy proxy) {
-    List<Hop> all = new ArrayList<>(proxy == null ? List.of(Hop.TCP) : List.of(Hop.PROXY, Hop.TCP));
+  private List<PathHop> planned(@Nullable HttpProxy proxy) {
+    List<PathHop> all =
+        new ArrayList<>(proxy == null ? List.of(PathHop.TCP) : List.of(PathHop.PROXY, PathHop.TCP));
     all.addAll(hops);
     return all;
   }
@@ -107,7 +108,7 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
   }
 
   private static boolean isConnected(Line line) {
-    return line.hop() == Hop.TCP && line.status() == Status.OK;
+    return line.hop() == PathHop.TCP && line.status() == Status.OK;
   }
 
   private static String familyOf(Replica replica) {

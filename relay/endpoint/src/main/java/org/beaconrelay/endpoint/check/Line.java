@@ -8,7 +8,7 @@ package org.beaconrelay.endpoint.check;
 /// @param result the finding, or the reason why nothing was tested
 /// @param advice the remedy; empty if none is needed, or if `result` says it
 public record Line(
-    Hop hop,
+    PathHop hop,
     String bridge,
     String service,
     Status status,
@@ -25,7 +25,8 @@ public record Line(
   }
 
   /// A line that is about no bridge.
-  public Line(Hop hop, String service, Status status, long timeMs, String result, String advice) {
+  public Line(
+      PathHop hop, String service, Status status, long timeMs, String result, String advice) {
     this(hop, "", service, status, timeMs, result, advice);
   }
 

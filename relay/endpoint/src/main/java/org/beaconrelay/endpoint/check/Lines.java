@@ -33,15 +33,15 @@ final class Lines {
     return List.copyOf(lines.subList(firstOfBridge, lines.size()));
   }
 
-  boolean has(Hop hop) {
+  boolean has(PathHop hop) {
     return lines.stream().anyMatch(line -> line.hop() == hop);
   }
 
-  void ok(Hop hop, String result) {
+  void ok(PathHop hop, String result) {
     add(hop, "", Status.OK, result, "");
   }
 
-  void warn(Hop hop, String result, String advice) {
+  void warn(PathHop hop, String result, String advice) {
     add(hop, "", Status.WARN, result, advice);
   }
 
@@ -60,25 +60,25 @@ final class Lines {
   /// Marks those of these hops as not tested that have no line yet.
   ///
   /// @param why the reason, which only the first one gives; may be empty
-  void skipRest(List<Hop> planned, String why) {
+  void skipRest(List<PathHop> planned, String why) {
     skip(planned.stream().filter(hop -> !has(hop)).toList(), why);
   }
 
   /// The same for the current bridge.
-  void skipRestOfBridge(List<Hop> planned, String why) {
-    List<Hop> done = ofBridge().stream().map(Line::hop).toList();
+  void skipRestOfBridge(List<PathHop> planned, String why) {
+    List<PathHop> done = ofBridge().stream().map(Line::hop).toList();
     skip(planned.stream().filter(hop -> !done.contains(hop)).toList(), why);
   }
 
-  private void skip(List<Hop> hops, String why) {
+  private void skip(List<PathHop> hops, String why) {
     String reason = why;
-    for (Hop hop : hops) {
+    for (PathHop hop : hops) {
       add(hop, "", Status.SKIP, "not tested", reason);
       reason = "";
     }
   }
 
-  void add(Hop hop, String service, Status status, String result, String advice) {
+  void add(PathHop hop, String service, Status status, String result, String advice) {
     long nowNs = System.nanoTime();
     long timeMs = status == Status.SKIP ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs);
     lines.add(new Line(hop, bridge, service, status, timeMs, result, advice));
@@ -86,7 +86,7 @@ final class Lines {
   }
 
   /// Turns the current bridge's line of a hop into a warning, because its test was incomplete.
-  void doubt(Hop hop, String result, String advice) {
+  void doubt(PathHop hop, String result, String advice) {
     lines
         .subList(firstOfBridge, lines.size())
         .replaceAll(line -> line.hop() == hop ? line.with(Status.WARN, result, advice) : line);

@@ -25,13 +25,13 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
       throws BrokenHop {
     LinkDialler dialler =
         BrokenHop.unless(
-            Hop.OUTER_TLS,
+            PathHop.OUTER_TLS,
             "Check SSL_CERT_FILE, or use --relay-ca",
             () -> new LinkDialler(loops, trust, Role.BROKER, identity));
     boolean hasProxy = replica.proxy() != null;
     DialledLink link =
         BrokenHop.unless(
-            hasProxy ? Hop.PROXY : Hop.TCP,
+            hasProxy ? PathHop.PROXY : PathHop.TCP,
             hasProxy
                 ? "Check that the proxy runs, and its port in --proxy or HTTPS_PROXY"
                 : "Check that the relay runs, its port in --relay, and the firewalls on the way. If"
@@ -41,7 +41,7 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
       if (hasProxy) {
         passProxy(link, lines);
       }
-      lines.ok(Hop.TCP, hasProxy ? "connected through the proxy" : "connected");
+      lines.ok(PathHop.TCP, hasProxy ? "connected through the proxy" : "connected");
       secure(link, lines);
       return link;
     } catch (BrokenHop e) {
@@ -54,15 +54,15 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
     String accepted = link.replica().proxy() + " accepts CONNECT";
     try {
       link.awaitProxy();
-      lines.ok(Hop.PROXY, accepted);
+      lines.ok(PathHop.PROXY, accepted);
     } catch (BeyondProxyException e) {
-      lines.ok(Hop.PROXY, accepted);
+      lines.ok(PathHop.PROXY, accepted);
       throw new BrokenHop(
-          Hop.TCP, e, "Check that the relay runs, and that the proxy can resolve and reach it");
+          PathHop.TCP, e, "Check that the relay runs, and that the proxy can resolve and reach it");
     } catch (SocketTimeoutException e) {
-      throw new BrokenHop(Hop.PROXY, e, "See the proxy's log: it may still wait for the relay");
+      throw new BrokenHop(PathHop.PROXY, e, "See the proxy's log: it may still wait for the relay");
     } catch (IOException e) {
-      throw new BrokenHop(Hop.PROXY, e, "The proxy is that of --proxy or HTTPS_PROXY");
+      throw new BrokenHop(PathHop.PROXY, e, "The proxy is that of --proxy or HTTPS_PROXY");
     }
   }
 
@@ -71,7 +71,7 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
       link.awaitReady();
     } catch (IOException e) {
       throw new BrokenHop(
-          Hop.OUTER_TLS,
+          PathHop.OUTER_TLS,
           e,
           e.getCause() instanceof ServerTrust.RefusedException
               ? ""
@@ -81,7 +81,7 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
     OuterTls tls = link.outerTls();
     if (tls == null) {
       lines.warn(
-          Hop.OUTER_TLS,
+          PathHop.OUTER_TLS,
           "off",
           "The network sees the info_hash. Nothing shows yet that a relay without TLS answers"
               + " there");
@@ -97,10 +97,10 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
                 issuer,
                 Sha256.of(tls.certificate()));
     if (trust.checksHost() || issuer.equals(tls.certificate().getSubjectX500Principal())) {
-      lines.ok(Hop.OUTER_TLS, result);
+      lines.ok(PathHop.OUTER_TLS, result);
     } else {
       lines.warn(
-          Hop.OUTER_TLS,
+          PathHop.OUTER_TLS,
           result,
           "A CA has issued this certificate, so the pin fails at its next renewal. Trust the CA"
               + " instead: see \"Move from a pin to a public CA\" in the manual's procedures");

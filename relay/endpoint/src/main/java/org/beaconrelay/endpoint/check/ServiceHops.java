@@ -25,8 +25,10 @@ record ServiceHops(ServiceNames names, TrustRoots roots) {
   }
 
   /// The hops that [#check] can test.
-  List<Hop> hops() {
-    return names.hosts().isEmpty() ? List.of(Hop.SERVICE) : List.of(Hop.SERVICE, Hop.SERVICE_TLS);
+  List<PathHop> hops() {
+    return names.hosts().isEmpty()
+        ? List.of(PathHop.SERVICE)
+        : List.of(PathHop.SERVICE, PathHop.SERVICE_TLS);
   }
 
   /// @param connected the result if `dial` succeeds
@@ -34,31 +36,32 @@ record ServiceHops(ServiceNames names, TrustRoots roots) {
   boolean check(String service, Dial dial, String connected, Lines lines) {
     String host = names.hostOf(service);
     try (ByteStream stream = dial.connect()) {
-      lines.add(Hop.SERVICE, service, Status.OK, connected, "");
+      lines.add(PathHop.SERVICE, service, Status.OK, connected, "");
       if (host != null) {
         checkTls(service, host, stream, lines);
       }
       return true;
     } catch (BrokenHop e) {
       lines.fail(service, e);
-      if (host != null && e.hop == Hop.SERVICE) {
-        lines.add(Hop.SERVICE_TLS, service, Status.SKIP, "not tested", "");
+      if (host != null && e.hop == PathHop.SERVICE) {
+        lines.add(PathHop.SERVICE_TLS, service, Status.SKIP, "not tested", "");
       }
-      return e.hop != Hop.SERVICE;
+      return e.hop != PathHop.SERVICE;
     } catch (IOException e) {
-      lines.fail(service, new BrokenHop(Hop.SERVICE, e, "The connection did not end. Try again"));
+      lines.fail(
+          service, new BrokenHop(PathHop.SERVICE, e, "The connection did not end. Try again"));
       return false;
     }
   }
 
   private void checkTls(String service, String host, ByteStream stream, Lines lines)
       throws BrokenHop {
-    ServiceTrust trust = BrokenHop.unless(Hop.SERVICE_TLS, "Use --tls-ca", this::newTrust);
+    ServiceTrust trust = BrokenHop.unless(PathHop.SERVICE_TLS, "Use --tls-ca", this::newTrust);
     try {
       new ClientHandshake(newEngine(host, trust), stream).run();
     } catch (IOException e) {
       throw new BrokenHop(
-          Hop.SERVICE_TLS,
+          PathHop.SERVICE_TLS,
           e,
           e.getCause() instanceof CertificateException
               ? "Give the service a valid certificate for %s, or correct --tls-name".formatted(host)
@@ -75,10 +78,10 @@ record ServiceHops(ServiceNames names, TrustRoots roots) {
             .formatted(host, Objects.requireNonNull(trust.shown()).getIssuerX500Principal());
     String fault = trust.issuerFault();
     if (fault == null) {
-      lines.add(Hop.SERVICE_TLS, service, Status.OK, found, "");
+      lines.add(PathHop.SERVICE_TLS, service, Status.OK, found, "");
     } else {
       lines.add(
-          Hop.SERVICE_TLS,
+          PathHop.SERVICE_TLS,
           service,
           names.authorities() == null ? Status.WARN : Status.FAIL,
           found + "; " + fault,

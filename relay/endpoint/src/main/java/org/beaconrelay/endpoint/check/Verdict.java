@@ -88,7 +88,7 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     }
     // A broker does not notice a wrong certificate, so it would not avoid that bridge.
     boolean isAvoided =
-        line.hop() != Hop.SERVICE_TLS
+        line.hop() != PathHop.SERVICE_TLS
             && names.stream().allMatch(name -> hasStandIn(visit, other -> other.reaches(name)));
     return isAvoided ? avoided(line) : line;
   }

@@ -28,15 +28,16 @@ record Visit(
 
   /// Whether the bridge has connected to the service that it has for `name`, and that is healthy.
   boolean reaches(String name) {
-    return has(name, Hop.SERVICE, Line.Status.OK) && !has(name, Hop.HEALTH, Line.Status.FAIL);
+    return has(name, PathHop.SERVICE, Line.Status.OK)
+        && !has(name, PathHop.HEALTH, Line.Status.FAIL);
   }
 
   /// Whether a client would also accept its certificate.
   boolean serves(String name) {
-    return reaches(name) && !has(name, Hop.SERVICE_TLS, Line.Status.FAIL);
+    return reaches(name) && !has(name, PathHop.SERVICE_TLS, Line.Status.FAIL);
   }
 
-  private boolean has(String name, Hop hop, Line.Status status) {
+  private boolean has(String name, PathHop hop, Line.Status status) {
     return lines.stream()
         .anyMatch(
             line -> line.hop() == hop && line.status() == status && leadsTo(name, line.service()));

@@ -25,9 +25,9 @@ import org.beaconrelay.base.threads.Waits;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +121,7 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
                     Math.ceilDiv(waits.oldestWaitMs(), 1_000));
     if (ignoresFin(ways.getOrDefault(service, List::of))) {
       return new Line(
-          Hop.ANSWERS,
+          PathHop.ANSWERS,
           service,
           Status.FAIL,
           reactionTime.toMillis(),
@@ -138,7 +138,7 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
     return isUsual
         ? null
         : new Line(
-            Hop.ANSWERS,
+            PathHop.ANSWERS,
             service,
             Status.WARN,
             0,

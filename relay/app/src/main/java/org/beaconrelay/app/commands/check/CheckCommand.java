@@ -19,10 +19,10 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.version.BuildInfo;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathCheck;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Reach;
 import org.beaconrelay.endpoint.check.Report.Section;
@@ -102,7 +102,7 @@ public final class CheckCommand implements Subcommand {
   private static Report withoutEndpoint() {
     Line line =
         new Line(
-            Hop.CONFIGURATION,
+            PathHop.CONFIGURATION,
             "",
             Status.FAIL,
             0,
@@ -175,7 +175,7 @@ public final class CheckCommand implements Subcommand {
     String result = "the options are from " + files.getFirst();
     if (!Files.isReadable(files.getFirst())) {
       return new Line(
-          Hop.CONFIGURATION, "", Status.FAIL, 0, result, "Run it as root, or give it options");
+          PathHop.CONFIGURATION, "", Status.FAIL, 0, result, "Run it as root, or give it options");
     }
     return line(
         Status.OK,
@@ -183,12 +183,12 @@ public final class CheckCommand implements Subcommand {
   }
 
   private static Line line(Status status, String result) {
-    return new Line(Hop.CONFIGURATION, "", status, 0, result, "");
+    return new Line(PathHop.CONFIGURATION, "", status, 0, result, "");
   }
 
   private static int exitCodeOf(Report report) {
-    List<Hop> failed = report.lines(Status.FAIL).map(Line::hop).toList();
-    if (failed.contains(Hop.CONFIGURATION) || failed.contains(Hop.CERTIFICATE)) {
+    List<PathHop> failed = report.lines(Status.FAIL).map(Line::hop).toList();
+    if (failed.contains(PathHop.CONFIGURATION) || failed.contains(PathHop.CERTIFICATE)) {
       return ExitCode.CONFIGURATION;
     }
     return failed.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;

@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.base.text.Enums;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Reach;
 import org.beaconrelay.endpoint.check.Report.Section;
@@ -25,12 +25,17 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
   private static final int MAX_NAMED = 3;
 
   /// A warning of these hops is only advice. One of the others is a fault that callers avoid.
-  private static final Set<Hop> ADVISING =
-      Set.of(Hop.CONFIGURATION, Hop.OUTER_TLS, Hop.OFFER, Hop.SERVICE_TLS, Hop.ANSWERS);
+  private static final Set<PathHop> ADVISING =
+      Set.of(
+          PathHop.CONFIGURATION,
+          PathHop.OUTER_TLS,
+          PathHop.OFFER,
+          PathHop.SERVICE_TLS,
+          PathHop.ANSWERS);
 
   /// A failure of these hops is only a warning if brokers avoid that bridge.
-  private static final Set<Hop> OF_SERVICES =
-      Set.of(Hop.OFFER, Hop.SERVICE, Hop.SERVICE_TLS, Hop.HEALTH);
+  private static final Set<PathHop> OF_SERVICES =
+      Set.of(PathHop.OFFER, PathHop.SERVICE, PathHop.SERVICE_TLS, PathHop.HEALTH);
 
   /// Can contain what a peer has sent.
   String text() {
@@ -53,14 +58,14 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
       return "Unknown whether callers are served: not every hop was tested." + failed;
     }
     // Running brokers already have their certificates, so they do not need to enrol.
-    if (!reach.hasAll() && hasFailed(Hop.ENROLMENT)) {
+    if (!reach.hasAll() && hasFailed(PathHop.ENROLMENT)) {
       return "Unknown whether callers are served: a new broker cannot enrol, but running ones may"
           + " still work."
           + failed;
     }
     String through = role == Role.BRIDGE ? " through this bridge" : "";
     // If no node is healthy, callers get an unhealthy one.
-    String areNot = hasFailed(Hop.HEALTH) ? "may not be" : "are not";
+    String areNot = hasFailed(PathHop.HEALTH) ? "may not be" : "are not";
     if (reach.served().isEmpty()) {
       return "Callers %s served%s with these options.%s".formatted(areNot, through, failed);
     }
@@ -68,7 +73,7 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
       return "Callers of %s %s served%s with these options, but the others can be.%s"
           .formatted(services(reach.unserved().stream()), areNot, through, failed);
     }
-    if (hasFailed(Hop.ANSWERS)) {
+    if (hasFailed(PathHop.ANSWERS)) {
       return "Callers of %s wait, and get no answer.%s".formatted(silent(Status.FAIL), failed);
     }
     if (report.lines(Status.FAIL).anyMatch(line -> OF_SERVICES.contains(line.hop()))) {
@@ -103,10 +108,11 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
                     section ->
                         section.lines().stream()
                             .filter(
-                                line -> line.status() == Status.SKIP && line.hop() != Hop.ANSWERS)
+                                line ->
+                                    line.status() == Status.SKIP && line.hop() != PathHop.ANSWERS)
                             .map(line -> nameOf(section, line))));
     boolean isOne =
-        report.lines(Status.SKIP).filter(line -> line.hop() == Hop.ANSWERS).count() == 1;
+        report.lines(Status.SKIP).filter(line -> line.hop() == PathHop.ANSWERS).count() == 1;
     String answers =
         services.isEmpty() ? "" : "whether %s %s".formatted(services, isOne ? "answers" : "answer");
     String all =
@@ -119,14 +125,14 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
   /// The services whose line `answers` has this status.
   private String silent(Status status) {
     return services(
-        report.lines(status).filter(line -> line.hop() == Hop.ANSWERS).map(Line::service));
+        report.lines(status).filter(line -> line.hop() == PathHop.ANSWERS).map(Line::service));
   }
 
   private static String services(Stream<String> names) {
     return few(names.map(name -> name.isEmpty() ? "the default service" : name));
   }
 
-  private boolean hasFailed(Hop hop) {
+  private boolean hasFailed(PathHop hop) {
     return report.lines(Status.FAIL).anyMatch(line -> line.hop() == hop);
   }
 

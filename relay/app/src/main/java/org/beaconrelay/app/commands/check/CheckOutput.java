@@ -8,9 +8,9 @@ import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.text.JsonText;
 import org.beaconrelay.base.text.Quoted;
 import org.beaconrelay.base.text.SecretText;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.check.Report.TrustRoot;
@@ -98,7 +98,7 @@ final class CheckOutput {
                 "ok",
                 report.lines(Status.FAIL).findAny().isEmpty(),
                 "complete",
-                report.lines(Status.SKIP).allMatch(line -> line.hop() == Hop.ANSWERS)
+                report.lines(Status.SKIP).allMatch(line -> line.hop() == PathHop.ANSWERS)
                     && !report.roots().isEmpty(),
                 "conclusion",
                 safe(conclusion.text()),

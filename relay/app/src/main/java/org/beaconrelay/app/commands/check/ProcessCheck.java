@@ -12,9 +12,9 @@ import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.base.files.IoProblems;
 import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.threads.Waits;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +114,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
     // Beside a bridge, the check shows no certificate itself.
     if (role.equals("bridge") && fault.contains(RejectReason.PROOF_INVALID.name())) {
       return new Line(
-          Hop.PROOF,
+          PathHop.PROOF,
           "",
           Status.FAIL,
           0,
@@ -134,6 +134,6 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   }
 
   private static Line line(Status status, String result, String advice) {
-    return new Line(Hop.PROCESS, "", status, 0, result, advice);
+    return new Line(PathHop.PROCESS, "", status, 0, result, advice);
   }
 }

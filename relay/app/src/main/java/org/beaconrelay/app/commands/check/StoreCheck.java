@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.beaconrelay.app.admin.client.AdminClient;
 import org.beaconrelay.app.admin.metrics.PartMetrics;
 import org.beaconrelay.base.files.IoProblems;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.RefusedException;
@@ -45,13 +45,13 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
             admin == null || admin.getPort() == 0
                 ? age(Status.SKIP, "With the bridge's --admin, the running bridge is asked too", "")
                 : age(admin);
-    return start(Hop.STORE, this::read, atMost)
+    return start(PathHop.STORE, this::read, atMost)
         .thenCombine(
-            start(Hop.LIST_AGE, age, atMost),
+            start(PathHop.LIST_AGE, age, atMost),
             (first, second) -> new Section("list of brokers", List.of(first, second)));
   }
 
-  private static CompletableFuture<Line> start(Hop hop, Supplier<Line> test, Duration atMost) {
+  private static CompletableFuture<Line> start(PathHop hop, Supplier<Line> test, Duration atMost) {
     Line late = new Line(hop, "", Status.FAIL, atMost.toMillis(), "no answer within --timeout", "");
     return CompletableFuture.supplyAsync(test, Thread.ofVirtual()::start)
         .completeOnTimeout(late, atMost.toMillis(), TimeUnit.MILLISECONDS);
@@ -112,7 +112,7 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
 
   private static Line line(Status status, long begunNs, String result, String advice) {
     long tookMs = Duration.ofNanos(System.nanoTime() - begunNs).toMillis();
-    return new Line(Hop.STORE, "", status, tookMs, result, advice);
+    return new Line(PathHop.STORE, "", status, tookMs, result, advice);
   }
 
   private static Line age(InetSocketAddress admin) {
@@ -137,6 +137,6 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
   }
 
   private static Line age(Status status, String result, String advice) {
-    return new Line(Hop.LIST_AGE, "", status, 0, result, advice);
+    return new Line(PathHop.LIST_AGE, "", status, 0, result, advice);
   }
 }

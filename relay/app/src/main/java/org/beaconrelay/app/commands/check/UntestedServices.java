@@ -3,9 +3,9 @@ package org.beaconrelay.app.commands.check;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report.Section;
 
 /// The part of `beacon check` that names the services to which it has only connected. The kernel
@@ -20,7 +20,7 @@ final class UntestedServices {
     List<Line> lines = sections.stream().flatMap(section -> section.lines().stream()).toList();
     List<Line> untested =
         lines.stream()
-            .filter(line -> line.hop() == Hop.SERVICE && line.status() == Status.OK)
+            .filter(line -> line.hop() == PathHop.SERVICE && line.status() == Status.OK)
             .filter(
                 connected ->
                     lines.stream().noneMatch(line -> tests(line, connected, askedForHealth)))
@@ -35,16 +35,17 @@ final class UntestedServices {
 
   private static boolean tests(Line line, Line connected, Set<String> askedForHealth) {
     boolean asksService =
-        line.hop() == Hop.SERVICE_TLS
-            || (line.hop() == Hop.HEALTH && askedForHealth.contains(line.service()));
+        line.hop() == PathHop.SERVICE_TLS
+            || (line.hop() == PathHop.HEALTH && askedForHealth.contains(line.service()));
     return line.status() != Status.SKIP
         && line.service().equals(connected.service())
-        && (line.hop() == Hop.ANSWERS || (asksService && line.bridge().equals(connected.bridge())));
+        && (line.hop() == PathHop.ANSWERS
+            || (asksService && line.bridge().equals(connected.bridge())));
   }
 
   private static Line lineOf(String service) {
     return new Line(
-        Hop.ANSWERS,
+        PathHop.ANSWERS,
         service,
         Status.SKIP,
         0,

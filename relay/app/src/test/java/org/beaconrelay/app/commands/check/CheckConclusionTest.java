@@ -13,9 +13,9 @@ import org.beaconrelay.app.admin.api.EndpointStatusJson;
 import org.beaconrelay.base.text.JsonRecords;
 import org.beaconrelay.base.text.JsonText;
 import org.beaconrelay.base.text.JsonValue;
-import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathHop;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Reach;
 import org.beaconrelay.endpoint.check.Report.Section;
@@ -29,32 +29,33 @@ final class CheckConclusionTest {
   private static final Reach NO_SERVICE = new Reach(List.of(), List.of("db"), true);
   private static final Reach EACH_SERVICE = new Reach(List.of("db"), List.of(), true);
 
-  private static String afterFailureOf(Hop hop, Reach reach) {
+  private static String afterFailureOf(PathHop hop, Reach reach) {
     List<Section> sections =
         List.of(
-            new Section("broker", List.of(new Line(Hop.CONFIGURATION, "", Status.OK, 0, "", ""))),
+            new Section(
+                "broker", List.of(new Line(PathHop.CONFIGURATION, "", Status.OK, 0, "", ""))),
             new Section("relay a", List.of(new Line(hop, "", Status.FAIL, 0, "", ""))));
     return new CheckConclusion(new Report(sections, List.of(), reach), Role.BROKER, null).text();
   }
 
   @Test
   void aFailedEnrolmentSaysNothingAboutRunningBrokers() {
-    assertThat(afterFailureOf(Hop.ENROLMENT, NO_SERVICE))
+    assertThat(afterFailureOf(PathHop.ENROLMENT, NO_SERVICE))
         .startsWith("Unknown whether callers are served: a new broker cannot enrol")
         .endsWith("Failed: relay a (enrolment).");
   }
 
   @Test
   void anEnrolmentAtAnotherBridgeIsEnough() {
-    assertThat(afterFailureOf(Hop.ENROLMENT, EACH_SERVICE)).startsWith("Callers are served");
+    assertThat(afterFailureOf(PathHop.ENROLMENT, EACH_SERVICE)).startsWith("Callers are served");
   }
 
   @Test
   void aBrokenPathServesNobody() {
-    assertThat(afterFailureOf(Hop.PAIRING, NO_SERVICE)).startsWith("Callers are not served");
+    assertThat(afterFailureOf(PathHop.PAIRING, NO_SERVICE)).startsWith("Callers are not served");
   }
 
-  private static Line line(Hop hop, String bridge, String service, Status status) {
+  private static Line line(PathHop hop, String bridge, String service, Status status) {
     return new Line(hop, bridge, service, status, 0, "", "");
   }
 
@@ -69,34 +70,35 @@ final class CheckConclusionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERVICE_TLS", "HEALTH"})
-  void onlyAServiceThatHasAnsweredTheCheckIsTested(Hop test) {
-    Line connected = line(Hop.SERVICE, "1", "db", Status.OK);
+  void onlyAServiceThatHasAnsweredTheCheckIsTested(PathHop test) {
+    Line connected = line(PathHop.SERVICE, "1", "db", Status.OK);
     Line answered = line(test, "1", "db", Status.OK);
     String untested = "Callers are served, as far as tested. Not tested: whether %s answers.";
 
     assertThat(after(connected, answered)).isEqualTo("Callers are served. Nothing is degraded.");
     assertThat(after(connected)).isEqualTo(untested.formatted("db"));
-    assertThat(after(connected, answered, line(Hop.SERVICE, "1", "ssh", Status.OK)))
+    assertThat(after(connected, answered, line(PathHop.SERVICE, "1", "ssh", Status.OK)))
         .isEqualTo(untested.formatted("ssh"));
-    assertThat(after(connected, answered, line(Hop.SERVICE, "2", "db", Status.OK)))
+    assertThat(after(connected, answered, line(PathHop.SERVICE, "2", "db", Status.OK)))
         .isEqualTo(untested.formatted("db"));
   }
 
   @Test
   void namesAServiceThatHasNoName() {
-    assertThat(after(line(Hop.SERVICE, "", "", Status.OK)))
+    assertThat(after(line(PathHop.SERVICE, "", "", Status.OK)))
         .endsWith("Not tested: whether the default service answers.");
   }
 
   @Test
   void namesAHopThatWasSkipped() {
-    assertThat(after(line(Hop.LIST_AGE, "", "", Status.SKIP)))
+    assertThat(after(line(PathHop.LIST_AGE, "", "", Status.SKIP)))
         .isEqualTo("Callers are served, as far as tested. Not tested: relay a (list-age).");
   }
 
   @Test
   void aFailureStandsForTheHopsBehindIt() {
-    assertThat(after(line(Hop.TCP, "", "", Status.FAIL), line(Hop.PROOF, "", "", Status.SKIP)))
+    assertThat(
+            after(line(PathHop.TCP, "", "", Status.FAIL), line(PathHop.PROOF, "", "", Status.SKIP)))
         .isEqualTo("Callers are served. Degraded: relay a (tcp).");
   }
 

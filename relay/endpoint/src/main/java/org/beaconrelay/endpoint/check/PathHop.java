@@ -3,7 +3,7 @@ package org.beaconrelay.endpoint.check;
 import org.beaconrelay.base.text.Enums;
 
 /// A step of the path that a line of the report tests. The constants are in the order of the path.
-public enum Hop {
+public enum PathHop {
   CONFIGURATION,
   CERTIFICATE,
   NAME,
