@@ -18,11 +18,11 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.check.BrokerCheck;
+import org.beaconrelay.endpoint.check.CheckReport;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.PathHop;
-import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.ServiceNames;
 import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.machines.tunnel.DeniedException;
@@ -77,11 +77,11 @@ final class CheckBridgesIT extends ClosesParts {
     return bridge;
   }
 
-  private Report check(String... used) {
+  private CheckReport check(String... used) {
     return check(WAIT, used);
   }
 
-  private Report check(Duration atMost, String... used) {
+  private CheckReport check(Duration atMost, String... used) {
     return PathCheck.run(
         new BrokerCheck.Settings(
             new RelayRoute(relays, Map.of(), relay.trust()),
@@ -95,7 +95,7 @@ final class CheckBridgesIT extends ClosesParts {
   }
 
   /// The lines that warn or fail, such as `WARN service db`. The outer TLS is off in these tests.
-  private static List<String> faults(Report report) {
+  private static List<String> faults(CheckReport report) {
     return Stream.concat(report.lines(Status.FAIL), report.lines(Status.WARN))
         .map(
             line -> "%s %s %s".formatted(line.status(), line.hop().label(), line.service()).strip())
@@ -103,7 +103,7 @@ final class CheckBridgesIT extends ClosesParts {
         .toList();
   }
 
-  private static List<Line> reached(Report report) {
+  private static List<Line> reached(CheckReport report) {
     return report.lines(Status.OK).filter(line -> !line.service().isEmpty()).toList();
   }
 
@@ -114,7 +114,7 @@ final class CheckBridgesIT extends ClosesParts {
     String a = bridge(tcp("a", up)).status().tag();
     String b = bridge(tcp("b", up)).status().tag();
 
-    Report report = check("a", "b");
+    CheckReport report = check("a", "b");
 
     assertThat(faults(report)).isEmpty();
     assertThat(reached(report))
@@ -210,7 +210,7 @@ final class CheckBridgesIT extends ClosesParts {
   void probesEachServiceAndEndsItsSession() throws Exception {
     Bridge bridge = bridge(tcp("a", up), tcp("b", down));
 
-    Report report = check();
+    CheckReport report = check();
 
     assertThat(faults(report)).containsExactly("FAIL service b");
     assertThat(reached(report))
@@ -248,7 +248,7 @@ final class CheckBridgesIT extends ClosesParts {
     Patience.until(WAIT, "the bridge is full", () -> bridge.status().connections().open() == 1);
     bridge(tcp("a", up));
 
-    Report report = check(Duration.ofSeconds(2), "a");
+    CheckReport report = check(Duration.ofSeconds(2), "a");
 
     assertThat(reached(report)).hasSizeLessThan(2);
     assertThat(report.lines(Status.FAIL)).as("the time is up").isNotEmpty();
@@ -256,7 +256,7 @@ final class CheckBridgesIT extends ClosesParts {
 
   @Test
   void namesABridgeWithAnUnknownProtocol() throws Exception {
-    FutureTask<Report> checking = new FutureTask<>(this::check);
+    FutureTask<CheckReport> checking = new FutureTask<>(this::check);
     Thread.ofVirtual().start(checking);
     RawPeer.assertIsCutOff(
         () ->
@@ -271,7 +271,7 @@ final class CheckBridgesIT extends ClosesParts {
 
   @Test
   void aBridgeThatStopsServesNoCaller() throws Exception {
-    FutureTask<Report> checking = new FutureTask<>(this::check);
+    FutureTask<CheckReport> checking = new FutureTask<>(this::check);
     Thread.ofVirtual().start(checking);
     RawPeer bridge =
         keep(RawPeer.connect(relay, Role.BRIDGE, IDENTITIES.bridge(), RawPeer.SHARED_VERSION));

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
 import org.beaconrelay.endpoint.dial.RelayRoute;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.enrolment.BrokerEnrolment;
@@ -59,7 +59,7 @@ public final class BrokerCheck {
     this.services = new ServiceHops(settings.names(), roots);
   }
 
-  Report run() {
+  CheckReport run() {
     Instant now = Instant.now();
     Lines own = new Lines();
     try {
@@ -74,7 +74,7 @@ public final class BrokerCheck {
     sections.addAll(new EachAddress(settings.route(), hops, walk).sections());
     boolean isTimeUp = Thread.currentThread().isInterrupted();
     Verdict verdict = new Verdict(visits, settings.used(), settings.names().services(), isTimeUp);
-    return new Report(verdict.applyTo(sections), roots.toList(), verdict.reach());
+    return new CheckReport(verdict.applyTo(sections), roots.toList(), verdict.reach());
   }
 
   private List<PathHop> hopsOfBridge() {

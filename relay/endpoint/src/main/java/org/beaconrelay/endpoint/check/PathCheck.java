@@ -14,10 +14,10 @@ public final class PathCheck {
   private PathCheck() {}
 
   /// @param atMost after this time, each hop that would have to wait fails
-  public static Report run(Subject subject, Duration atMost) {
+  public static CheckReport run(Subject subject, Duration atMost) {
     IoLoops loops = IoLoops.start("beacon-check");
     try {
-      CompletableFuture<Report> report = new CompletableFuture<>();
+      CompletableFuture<CheckReport> report = new CompletableFuture<>();
       Thread walker =
           Thread.ofPlatform()
               .daemon()
@@ -31,7 +31,7 @@ public final class PathCheck {
     }
   }
 
-  private static Report walk(Subject subject, IoLoops loops) {
+  private static CheckReport walk(Subject subject, IoLoops loops) {
     TrustRoots roots = new TrustRoots();
     return switch (subject) {
       case BrokerCheck.Settings broker -> new BrokerCheck(broker, loops, roots).run();

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import javax.security.auth.x500.X500Principal;
 import org.beaconrelay.base.pki.Sha256;
-import org.beaconrelay.endpoint.check.Report.Kind;
+import org.beaconrelay.endpoint.check.CheckReport.Kind;
 import org.beaconrelay.endpoint.dial.BeyondProxyException;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.LinkDialler;

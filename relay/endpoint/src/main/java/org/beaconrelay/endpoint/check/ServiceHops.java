@@ -12,8 +12,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.check.CheckReport.Kind;
 import org.beaconrelay.endpoint.check.Line.Status;
-import org.beaconrelay.endpoint.check.Report.Kind;
 import org.beaconrelay.endpoint.tls.HostAuthorities;
 
 /// The test of the last hops: a connection to a service, and its TLS certificate. A failure has no

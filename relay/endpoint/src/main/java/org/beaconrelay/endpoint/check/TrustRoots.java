@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.base.pki.Sha256;
-import org.beaconrelay.endpoint.check.Report.Kind;
-import org.beaconrelay.endpoint.check.Report.TrustRoot;
+import org.beaconrelay.endpoint.check.CheckReport.Kind;
+import org.beaconrelay.endpoint.check.CheckReport.TrustRoot;
 
 /// The certificates that a check has seen, each once.
 ///

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.check.CheckReport.Reach;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
 import org.beaconrelay.endpoint.check.Line.Status;
-import org.beaconrelay.endpoint.check.Report.Reach;
-import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.machines.session.RefuseReason;
 import org.beaconrelay.machines.tunnel.ServiceOffer;
 

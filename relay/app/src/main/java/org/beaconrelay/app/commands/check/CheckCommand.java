@@ -19,14 +19,14 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.version.BuildInfo;
+import org.beaconrelay.endpoint.check.CheckReport;
+import org.beaconrelay.endpoint.check.CheckReport.Reach;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
+import org.beaconrelay.endpoint.check.CheckReport.TrustRoot;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.PathHop;
-import org.beaconrelay.endpoint.check.Report;
-import org.beaconrelay.endpoint.check.Report.Reach;
-import org.beaconrelay.endpoint.check.Report.Section;
-import org.beaconrelay.endpoint.check.Report.TrustRoot;
 import org.beaconrelay.protocol.Role;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -99,7 +99,7 @@ public final class CheckCommand implements Subcommand {
     return exitCodeOf(conclusion.report());
   }
 
-  private static Report withoutEndpoint() {
+  private static CheckReport withoutEndpoint() {
     Line line =
         new Line(
             PathHop.CONFIGURATION,
@@ -109,7 +109,8 @@ public final class CheckCommand implements Subcommand {
             "no option and no file of the package describes a broker or a bridge",
             "Run the check beside one, or give it --config, or options such as --invite or --relay."
                 + " On a relay's host, run `beacon status` and `beacon doctor`");
-    return new Report(List.of(new Section("this host", List.of(line))), List.of(), Reach.UNKNOWN);
+    return new CheckReport(
+        List.of(new Section("this host", List.of(line))), List.of(), Reach.UNKNOWN);
   }
 
   /// @param files see [PackagedFiles#meantBy]
@@ -122,11 +123,11 @@ public final class CheckCommand implements Subcommand {
     List<Section> sections = new ArrayList<>(List.of(configuration(in, files)));
     Role role = CheckConfig.isOfBridge(in) ? Role.BRIDGE : Role.BROKER;
     if (subject == null || !in.problems().isEmpty() || isOnlyConfiguration) {
-      return new CheckConclusion(new Report(sections, List.of(), Reach.UNKNOWN), role, null);
+      return new CheckConclusion(new CheckReport(sections, List.of(), Reach.UNKNOWN), role, null);
     }
     CompletableFuture<Section> store =
         subject.store() == null ? null : subject.store().start(timeout);
-    Report path = PathCheck.run(subject.path(), timeout);
+    CheckReport path = PathCheck.run(subject.path(), timeout);
     sections.addAll(path.sections());
     if (store != null) {
       sections.add(store.join());
@@ -145,11 +146,12 @@ public final class CheckCommand implements Subcommand {
     BuildInfo build = BuildInfo.read();
     roots.add(
         new TrustRoot(
-            Report.Kind.PROGRAM,
+            CheckReport.Kind.PROGRAM,
             BuildInfo.sha256(),
             "on this host: version %s, commit %s".formatted(build.version(), build.commit())));
     return new CheckConclusion(
-        new Report(UntestedServices.addTo(sections, subject.askedForHealth()), roots, path.reach()),
+        new CheckReport(
+            UntestedServices.addTo(sections, subject.askedForHealth()), roots, path.reach()),
         role,
         process);
   }
@@ -186,7 +188,7 @@ public final class CheckCommand implements Subcommand {
     return new Line(PathHop.CONFIGURATION, "", status, 0, result, "");
   }
 
-  private static int exitCodeOf(Report report) {
+  private static int exitCodeOf(CheckReport report) {
     List<PathHop> failed = report.lines(Status.FAIL).map(Line::hop).toList();
     if (failed.contains(PathHop.CONFIGURATION) || failed.contains(PathHop.CERTIFICATE)) {
       return ExitCode.CONFIGURATION;

@@ -6,12 +6,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.base.text.Enums;
+import org.beaconrelay.endpoint.check.CheckReport;
+import org.beaconrelay.endpoint.check.CheckReport.Reach;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathHop;
-import org.beaconrelay.endpoint.check.Report;
-import org.beaconrelay.endpoint.check.Report.Reach;
-import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param role null on a host without an endpoint
 /// @param process null if the check has no line about the running process
-record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullable Result process) {
+record CheckConclusion(
+    CheckReport report, @Nullable Role role, ProcessCheck.@Nullable Result process) {
 
   private static final int MAX_NAMED = 3;
 

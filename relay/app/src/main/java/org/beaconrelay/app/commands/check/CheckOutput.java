@@ -8,12 +8,12 @@ import org.beaconrelay.base.text.Enums;
 import org.beaconrelay.base.text.JsonText;
 import org.beaconrelay.base.text.Quoted;
 import org.beaconrelay.base.text.SecretText;
+import org.beaconrelay.endpoint.check.CheckReport;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
+import org.beaconrelay.endpoint.check.CheckReport.TrustRoot;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathHop;
-import org.beaconrelay.endpoint.check.Report;
-import org.beaconrelay.endpoint.check.Report.Section;
-import org.beaconrelay.endpoint.check.Report.TrustRoot;
 import picocli.CommandLine.Help.Ansi;
 
 /// The output of `beacon check`, as text or JSON. Every text passes [#safe].
@@ -37,7 +37,7 @@ final class CheckOutput {
   // ---- for people
 
   static void printText(CheckConclusion conclusion, Terminal terminal) {
-    Report report = conclusion.report();
+    CheckReport report = conclusion.report();
     for (Section section : report.sections()) {
       terminal.print(safe(section.title()));
       section.lines().forEach(line -> print(line, terminal));
@@ -91,7 +91,7 @@ final class CheckOutput {
   // ---- for programs
 
   static void printJson(CheckConclusion conclusion, Terminal terminal) {
-    Report report = conclusion.report();
+    CheckReport report = conclusion.report();
     String json =
         JsonText.of(
             JsonText.object(

@@ -3,10 +3,10 @@ package org.beaconrelay.app.commands.check;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathHop;
-import org.beaconrelay.endpoint.check.Report.Section;
 
 /// The part of `beacon check` that names the services to which it has only connected. The kernel
 /// also accepts connections for a service that hangs.

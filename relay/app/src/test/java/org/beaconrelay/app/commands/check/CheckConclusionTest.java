@@ -13,12 +13,12 @@ import org.beaconrelay.app.admin.api.EndpointStatusJson;
 import org.beaconrelay.base.text.JsonRecords;
 import org.beaconrelay.base.text.JsonText;
 import org.beaconrelay.base.text.JsonValue;
+import org.beaconrelay.endpoint.check.CheckReport;
+import org.beaconrelay.endpoint.check.CheckReport.Reach;
+import org.beaconrelay.endpoint.check.CheckReport.Section;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathHop;
-import org.beaconrelay.endpoint.check.Report;
-import org.beaconrelay.endpoint.check.Report.Reach;
-import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,8 @@ final class CheckConclusionTest {
             new Section(
                 "broker", List.of(new Line(PathHop.CONFIGURATION, "", Status.OK, 0, "", ""))),
             new Section("relay a", List.of(new Line(hop, "", Status.FAIL, 0, "", ""))));
-    return new CheckConclusion(new Report(sections, List.of(), reach), Role.BROKER, null).text();
+    return new CheckConclusion(new CheckReport(sections, List.of(), reach), Role.BROKER, null)
+        .text();
   }
 
   @Test
@@ -64,7 +65,8 @@ final class CheckConclusionTest {
     ProcessCheck.Result process =
         new ProcessCheck("broker", new InetSocketAddress(1)).judge(readyBroker(Map.of()));
     List<Section> path = List.of(new Section("relay a", List.of(lines)));
-    Report report = new Report(UntestedServices.addTo(path, Set.of("db")), List.of(), EACH_SERVICE);
+    CheckReport report =
+        new CheckReport(UntestedServices.addTo(path, Set.of("db")), List.of(), EACH_SERVICE);
     return new CheckConclusion(report, Role.BROKER, process).text();
   }
 
@@ -119,8 +121,8 @@ final class CheckConclusionTest {
                 isApplied ? List.of() : List.of("a file")));
     ProcessCheck.Result process =
         new ProcessCheck("broker", new InetSocketAddress(1)).judge(status);
-    Report report =
-        new Report(
+    CheckReport report =
+        new CheckReport(
             List.of(new Section("any title", List.of(process.line()))), List.of(), EACH_SERVICE);
     assertThat(new CheckConclusion(report, Role.BROKER, process).text()).startsWith(conclusion);
   }

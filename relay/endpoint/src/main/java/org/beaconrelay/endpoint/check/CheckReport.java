@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// The result of a check. Its texts can contain what a peer has sent.
 ///
 /// @param roots in the order of [Kind]
-public record Report(List<Section> sections, List<TrustRoot> roots, Reach reach) {
+public record CheckReport(List<Section> sections, List<TrustRoot> roots, Reach reach) {
   /// The services that callers can reach on any of the tested ways. The default one has the empty
   /// name.
   ///
