@@ -8,7 +8,7 @@ import org.beaconrelay.endpoint.check.CheckReport.Kind;
 import org.beaconrelay.endpoint.dial.BeyondProxyException;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.LinkDialler;
-import org.beaconrelay.endpoint.dial.OuterTls;
+import org.beaconrelay.endpoint.dial.OuterTlsResult;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -78,7 +78,7 @@ record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
               : "Compare --relay, --relay-pin, --relay-ca and --relay-tls with the relay's ready"
                   + " line");
     }
-    OuterTls tls = link.outerTls();
+    OuterTlsResult tls = link.outerTls();
     if (tls == null) {
       lines.warn(
           PathHop.OUTER_TLS,

@@ -113,13 +113,13 @@ public final class DialledLink implements AutoCloseable {
   }
 
   /// The outer TLS, after [#awaitReady]; null if there is none.
-  public @Nullable OuterTls outerTls() {
+  public @Nullable OuterTlsResult outerTls() {
     return handshake.outerTls;
   }
 
   /// Whether the relay has asked for a proof so far, in the outer TLS or by a challenge.
   public boolean isAskedForProof() {
-    OuterTls tls = outerTls();
+    OuterTlsResult tls = outerTls();
     return isChallenged || (tls != null && tls.hasProof());
   }
 
@@ -169,7 +169,7 @@ public final class DialledLink implements AutoCloseable {
           "The certificate of this endpoint has expired at %s. `beacon status` says why there is no new one"
               .formatted(end));
     }
-    OuterTls tls = outerTls();
+    OuterTlsResult tls = outerTls();
     return tls != null && isChallenged ? Middlebox.explainInvalidProof(problem, tls) : problem;
   }
 
@@ -214,7 +214,7 @@ public final class DialledLink implements AutoCloseable {
   }
 
   private byte[] binding() throws IOException {
-    OuterTls tls = outerTls();
+    OuterTlsResult tls = outerTls();
     if (tls == null || !tls.endsAtRelay()) {
       return new byte[0];
     }
@@ -262,7 +262,7 @@ public final class DialledLink implements AutoCloseable {
 
   /// See [OpenTunnel#pin].
   private String pin() {
-    OuterTls tls = outerTls();
+    OuterTlsResult tls = outerTls();
     return tls != null && dialler.usesPins() ? Sha256.of(tls.certificate()) : "";
   }
 

@@ -42,7 +42,7 @@ final class Middlebox {
 
   /// A proof by challenge names the certificate that the endpoint has seen, so it fails if a
   /// firewall shows another one.
-  static RejectedException explainInvalidProof(RejectedException problem, OuterTls tls) {
+  static RejectedException explainInvalidProof(RejectedException problem, OuterTlsResult tls) {
     return problem.withAdvice(
         "TLS %s in front of the relay, with a certificate from the issuer %s. If that is a firewall or a proxy, exempt the relay from its TLS inspection. If it is your load balancer, the relay needs --tls off. Otherwise, check the certificate, and the clocks of this host and of the relay"
             .formatted(
@@ -51,7 +51,7 @@ final class Middlebox {
 
   /// @param problem why an announce has got no answer of a relay
   /// @param tls null if the link has none
-  static IOException explainAnnounce(IOException problem, @Nullable OuterTls tls) {
+  static IOException explainAnnounce(IOException problem, @Nullable OuterTlsResult tls) {
     if (tls == null && problem instanceof EOFException) {
       return new IOException(
           problem.getMessage() + ". If it expects TLS, remove --relay-tls off", problem);

@@ -51,7 +51,7 @@ final class RelayHandshake implements LinkHandler {
   volatile @Nullable BridgeList list;
 
   /// Null until [#ready], and without outer TLS.
-  volatile @Nullable OuterTls outerTls;
+  volatile @Nullable OuterTlsResult outerTls;
 
   /// @param newTls see [LinkDialler#newEngine]. It runs only when TCP leads to the relay, so that
   ///   the dials to a relay that is down cost little.
@@ -96,7 +96,7 @@ final class RelayHandshake implements LinkHandler {
 
   @Override
   public void onHandshake() throws IOException {
-    outerTls = OuterTls.of(requireNonNull(engine));
+    outerTls = OuterTlsResult.of(requireNonNull(engine));
     engine = null;
     ready.complete(null);
   }
@@ -118,7 +118,7 @@ final class RelayHandshake implements LinkHandler {
           exchange = new RelayExchange(prover, binding);
           onWaiting = onWaitingFrame;
           send(announce.toBytes(tag));
-          OuterTls tls = outerTls;
+          OuterTlsResult tls = outerTls;
           if (tag.equals(BridgeTag.LIST)) {
             exchange.expectList(); // it comes inside the outer TLS
           } else if (tls != null && tls.hasProof()) {
@@ -184,7 +184,7 @@ final class RelayHandshake implements LinkHandler {
   /// The next bytes are plain, unless TLS ends in front of the relay (docs/protocol.md, section 6).
   @Override
   public boolean onTlsEnd() throws IOException {
-    OuterTls tls = outerTls;
+    OuterTlsResult tls = outerTls;
     if (exchange == null || tls == null || !tls.endsAtRelay()) {
       return false;
     }

@@ -11,9 +11,9 @@ import org.beaconrelay.endpoint.tls.RelayKeyManager;
 /// @param certificate the certificate that the server has shown
 /// @param endsAtRelay false if it ends in front of the relay, as at a load balancer
 /// @param hasProof whether the relay has asked for the endpoint's certificate, and got it
-public record OuterTls(X509Certificate certificate, boolean endsAtRelay, boolean hasProof) {
-  static OuterTls of(SSLEngine done) throws SSLPeerUnverifiedException {
-    return new OuterTls(
+public record OuterTlsResult(X509Certificate certificate, boolean endsAtRelay, boolean hasProof) {
+  static OuterTlsResult of(SSLEngine done) throws SSLPeerUnverifiedException {
+    return new OuterTlsResult(
         (X509Certificate) done.getSession().getPeerCertificates()[0],
         RelayLink.ALPN.equals(done.getApplicationProtocol()),
         RelayKeyManager.hasShown(done));
