@@ -82,7 +82,20 @@ public final class ConfigFile {
           "it has become empty. Reload when it is complete. To go back to the defaults, keep one"
               + " line, such as log-level=info");
     }
-    return new OptionReader(next, problems);
+    return new OptionReader(withTextsInUse(next), problems);
+  }
+
+  /// Another order of a list is no change. So such a line keeps its text, and parses to an equal
+  /// value. Otherwise the reload would test that option again, and could fail for it.
+  private OptionValues withTextsInUse(OptionValues next) {
+    Map<Option<?>, Setting> lines = new HashMap<>(next.lines);
+    values.lines.forEach(
+        (option, inUse) -> {
+          if (!differ(option, values.lines, next.lines)) {
+            lines.computeIfPresent(option, (_, line) -> line.with(inUse.text()));
+          }
+        });
+    return next.withLines(lines);
   }
 
   /// The options that have another value in `other`.

@@ -48,8 +48,11 @@ public final class OptionValues {
   ///
   /// @param file only for messages
   OptionValues withFile(Path file, String text, Problems problems) {
-    return new OptionValues(
-        options, given, PropertiesFile.parse(options, file, text, problems), environment);
+    return withLines(PropertiesFile.parse(options, file, text, problems));
+  }
+
+  OptionValues withLines(Map<Option<?>, Setting> next) {
+    return new OptionValues(options, given, next, environment);
   }
 
   @Nullable Setting setting(Option<?> option) {

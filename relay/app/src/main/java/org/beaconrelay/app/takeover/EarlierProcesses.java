@@ -185,7 +185,7 @@ final class EarlierProcesses {
   /// @param current see [TakeOverListener.Service#grants]
   /// @return the processes that it could not stop. The next call tries again.
   synchronized List<Long> endUnwanted(Supplier<Optional<Grants>> current, Terminal terminal) {
-    Optional<Grants> own = current.get().map(GrantsFile::format).map(GrantsFile::parse);
+    Optional<Grants> own = current.get().map(GrantsFile::hashed);
     List<Long> kept = new ArrayList<>();
     List<Long> unwanted = new ArrayList<>();
     for (Earlier process : list()) {

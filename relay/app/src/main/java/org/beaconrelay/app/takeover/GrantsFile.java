@@ -25,6 +25,11 @@ final class GrantsFile {
         .collect(Collectors.joining(" "));
   }
 
+  /// The grants as another process reads them.
+  static Grants hashed(Grants grants) {
+    return parse(format(grants));
+  }
+
   /// @return grants whose texts are hashes
   static Grants parse(String text) {
     return new Grants(

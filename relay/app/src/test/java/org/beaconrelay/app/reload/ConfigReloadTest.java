@@ -156,6 +156,21 @@ final class ConfigReloadTest {
     assertThat(steps).contains("commit service").noneMatch(step -> step.endsWith("relay"));
   }
 
+  /// A needless step can fail, and would then hold up the withdrawal of access.
+  @Test
+  void anotherOrderOfAListAsksNoPartNowOrLater() throws Exception {
+    apply(AT_START + "relay=other.example:443");
+    String reordered =
+        "relay=other.example:443\n"
+            + AT_START.replace("service=a=127.0.0.1:1\n", "")
+            + "service=a=127.0.0.1:1\n";
+    steps.clear();
+    apply(reordered);
+    apply(reordered + "log-level=error");
+    assertThat(steps).containsExactly("applied", "applied");
+    assertThat(terminal.logLevel()).hasValue(LogLevel.ERROR);
+  }
+
   @Test
   void warnsOfTheTextAsAStartDoes() throws Exception {
     apply(AT_START + "service=c=unix:/run/db\\.sock");

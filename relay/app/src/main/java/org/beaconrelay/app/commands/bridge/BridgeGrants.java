@@ -26,18 +26,15 @@ public final class BridgeGrants {
 
   /// @param bridgeCas the info_hashes that it serves
   public static Grants of(Access access, List<String> bridgeCas) {
-    // With a new component, this pattern does not compile until somebody words its grants.
-    return switch (access) {
-      case Access(IdentityConfig identity, StoreConfig store, BridgeServices services) -> {
-        List<Grant> all = new ArrayList<>(identity.keyExchangeGrants());
-        bridgeCas.forEach(ca -> all.add(ofCa(ca, identity.directory(), store)));
-        services.services().forEach(service -> all.add(service.grant()));
-        for (AddressRange range : services.callers()) {
-          all.add(new Grant(BridgeOptions.CALLER_ADDRESSES.flag(), AddressRanges.format(range)));
-        }
-        yield new Grants(all);
-      }
-    };
+    IdentityConfig identity = access.identity();
+    BridgeServices services = access.services();
+    List<Grant> all = new ArrayList<>(identity.keyExchangeGrants());
+    bridgeCas.forEach(ca -> all.add(ofCa(ca, identity.directory(), access.store())));
+    services.services().forEach(service -> all.add(service.grant()));
+    for (AddressRange range : services.callers()) {
+      all.add(new Grant(BridgeOptions.CALLER_ADDRESSES.flag(), AddressRanges.format(range)));
+    }
+    return new Grants(all);
   }
 
   /// With the place of the identity, because revocations in one copy do not arrive in another.

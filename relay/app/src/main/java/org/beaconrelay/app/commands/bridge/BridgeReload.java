@@ -49,21 +49,15 @@ final class BridgeReload implements Reloadable<BridgeConfig> {
     List<Preparation> steps =
         new ArrayList<>(relays.check(next.atReload().relays(), findings, bridge::prepareRelays));
     boolean hasOtherServices = !next.access().services().equals(inUse.access().services());
-    if (hasOtherServices || !next.atReload().limits().equals(inUse.atReload().limits())) {
+    boolean hasOtherLimits = !next.atReload().limits().equals(inUse.atReload().limits());
+    if (hasOtherLimits) {
       CheckedBridge.checkLimits(next.atReload().limits(), findings);
-      ClientCertificate own = hasOtherServices ? certificateFor(next, findings) : clientCertificate;
-      steps.add(change -> prepareTable(next, own, change));
     }
     if (hasOtherServices) {
-      Duration delay = next.atRestart().endpoint().drainTimeout();
-      steps.add(
-          change -> {
-            change.afterCommit(
-                () ->
-                    WithdrawalNotice.log(
-                        bridge.withdrawnConnections(), "connection", delay, terminal));
-            change.afterCommit(publisher);
-          });
+      ClientCertificate own = certificateFor(next, findings);
+      steps.add(change -> prepareServices(next, own, change));
+    } else if (hasOtherLimits) {
+      steps.add(change -> prepareTable(next, clientCertificate, change));
     }
     return steps;
   }
@@ -74,6 +68,16 @@ final class BridgeReload implements Reloadable<BridgeConfig> {
     return isNeeded && !clientCertificate.equals(ClientCertificate.NONE)
         ? clientCertificate
         : next.atRestart().clientCertificate().load(isNeeded, findings);
+  }
+
+  private void prepareServices(BridgeConfig next, ClientCertificate own, Change change)
+      throws IOException, InterruptedException {
+    prepareTable(next, own, change);
+    change.onCommit(() -> clientCertificate = own);
+    Duration delay = next.atRestart().endpoint().drainTimeout();
+    change.afterCommit(
+        () -> WithdrawalNotice.log(bridge.withdrawnConnections(), "connection", delay, terminal));
+    change.afterCommit(publisher);
   }
 
   private void prepareTable(BridgeConfig next, ClientCertificate own, Change change)
@@ -87,6 +91,5 @@ final class BridgeReload implements Reloadable<BridgeConfig> {
     } catch (IOException e) {
       throw new IOException("\"service\": " + e.getMessage(), e);
     }
-    change.onCommit(() -> clientCertificate = own);
   }
 }

@@ -20,17 +20,13 @@ public final class BrokerGrants {
   /// @param bridges the bridges that it knows now
   public static Grants of(
       Access access, List<Listener> listeners, String bridgeCa, List<BridgeStatus> bridges) {
-    // With a new component, this pattern does not compile until somebody words its grants.
-    return switch (access) {
-      case Access(IdentityConfig identity, BrokerConfig.Listeners _) -> {
-        List<Grant> all = new ArrayList<>(identity.keyExchangeGrants());
-        // A broker trusts one bridge CA, wherever it has learned of it.
-        all.add(
-            new Grant(
-                (identity.isKept() ? BrokerOptions.INVITE : EndpointOptions.CA).flag(), bridgeCa));
-        listeners.forEach(each -> all.addAll(each.grants(each.users(), bridges)));
-        yield new Grants(all);
-      }
-    };
+    IdentityConfig identity = access.identity();
+    List<Grant> all = new ArrayList<>(identity.keyExchangeGrants());
+    // A broker trusts one bridge CA, wherever it has learned of it.
+    all.add(
+        new Grant(
+            (identity.isKept() ? BrokerOptions.INVITE : EndpointOptions.CA).flag(), bridgeCa));
+    listeners.forEach(each -> all.addAll(each.grants(each.users(), bridges)));
+    return new Grants(all);
   }
 }
