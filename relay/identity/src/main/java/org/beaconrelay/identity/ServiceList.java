@@ -17,7 +17,7 @@ import org.beaconrelay.machines.tunnel.ServiceOffer;
 /// | `db` | the service of this name |
 /// | `default:8200` | the default service, while it has this port. The word `8200` then means no more |
 /// | `*` | every service, whatever names the line has |
-/// | `~vault` | nothing; earlier releases have stored it |
+/// | `~vault` | nothing; only bridges of 0.8.0 read it |
 /// | `@1767225600000` | when the list was changed, in milliseconds since 1970 |
 public record ServiceList(SortedSet<String> words) {
   private static final String ALL = "*";
@@ -83,6 +83,8 @@ public record ServiceList(SortedSet<String> words) {
   /// @param allowed see [#allowed]
   ServiceList changedTo(Collection<String> allowed, long nowMs) {
     SortedSet<String> next = new TreeSet<>(of(allowed).words);
+    // Otherwise a bridge of 0.8.0 can lead a listener without a name to a named service.
+    next.add(UNUSED + ALL);
     if (allowed.isEmpty()) {
       next.add(ALL);
     }

@@ -112,8 +112,9 @@ final class ServicesTest {
         .isEqualTo("!vault#0 db default:8200#2 vault#1\n");
   }
 
+  /// A bridge of 0.8.0 needs `~*`, or it gives a listener without a name the only listed service.
   @Test
-  void aWordWithATildeGivesNoAccessAndEndsWithTheNextChange() throws Exception {
+  void aWordWithATildeGivesNoAccess() throws Exception {
     X509Certificate broker = site.invite("broker").certificate();
     ServiceList stored = new ServiceList(new TreeSet<>(Set.of("@1", "db", "~*", "~vault")));
     site.another().changeNamed(Set.of("broker"), each -> each.withServices(stored));
@@ -122,7 +123,7 @@ final class ServicesTest {
     change("broker", "mail");
 
     assertThat(servicesOf(broker)).containsExactly("mail");
-    assertThat(saved(broker).toText()).doesNotContain("~");
+    assertThat(saved(broker).toText()).contains("~*").doesNotContain("~vault");
   }
 
   @Test
