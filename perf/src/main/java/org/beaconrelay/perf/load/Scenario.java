@@ -20,6 +20,7 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.values.Sizes;
 import org.beaconrelay.base.text.TextEncoding;
 import org.beaconrelay.base.text.TypedText;
+import org.beaconrelay.perf.SizeInUnit;
 
 /// The description of a run, such as a file in perf/scenarios.
 ///
@@ -157,7 +158,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   }
 
   private static String inMbit(String rate) throws BadValueException {
-    double mbit = Sizes.parseIn(rate, BulkLoad.BYTES_PER_MBIT);
+    double mbit = SizeInUnit.parse(rate, BulkLoad.BYTES_PER_MBIT);
     if (mbit != 0 && !(mbit >= MIN_MBIT && mbit <= MAX_MBIT)) {
       throw new BadValueException("out of range: 0, or 100kbit to 1Tbit");
     }

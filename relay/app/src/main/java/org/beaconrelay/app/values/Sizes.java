@@ -52,16 +52,6 @@ public final class Sizes {
     return bytes.longValue();
   }
 
-  /// For a setting with a unit in its name, such as `--memory-mib`. A plain number is in that unit,
-  /// and a size is converted to it.
-  public static double parseIn(String text, long bytesPerUnit) throws BadValueException {
-    try {
-      return Double.parseDouble(text.replaceFirst("(?i)/s$", ""));
-    } catch (NumberFormatException _) {
-      return (double) parse(text, 0, 1L << 50) / bytesPerUnit;
-    }
-  }
-
   private static String part(Matcher size, String group) {
     return requireNonNullElse(size.group(group), "");
   }
