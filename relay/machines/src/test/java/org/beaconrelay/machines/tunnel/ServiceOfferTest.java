@@ -77,7 +77,7 @@ final class ServiceOfferTest {
   })
   void aCallerWithoutANameAsksForNoNamedService(String names, boolean hasDefault, String sent)
       throws ProtocolException {
-    ServiceOffer offer = read(names.replaceAll(".", "\1$0").getBytes(US_ASCII));
+    ServiceOffer offer = read(names.replaceAll("\\w", "\1$0").getBytes(US_ASCII));
     OpenRequest named = new OpenRequest("d", null);
 
     assertThat(offer.has("")).isEqualTo(hasDefault);

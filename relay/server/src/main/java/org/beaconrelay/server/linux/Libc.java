@@ -228,6 +228,7 @@ final class Libc {
 
   /// Returns the result of a call that has got only the address of `memory`. Without the fence, the
   /// garbage collector could free that memory during the call.
+  @SuppressWarnings("ReachabilityFenceUsage") // a native function throws nothing
   private static int keeping(int result, MemorySegment memory) {
     Reference.reachabilityFence(memory);
     return result;
