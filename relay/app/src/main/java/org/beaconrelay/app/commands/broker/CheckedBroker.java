@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.beaconrelay.app.endpoint.CheckedEndpoint;
 import org.beaconrelay.app.endpoint.EndpointProcess;
 import org.beaconrelay.app.endpoint.IdentityConfig;
@@ -131,7 +130,8 @@ public record CheckedBroker(
 
   @Override
   public int run(Findings findings, @Nullable ConfigFile file, Terminal terminal) {
-    List<Path> token = Stream.ofNullable(config.atRestart().tokenFile()).toList();
+    Path tokenFile = config.atRestart().tokenFile();
+    List<Path> token = tokenFile == null ? List.of() : List.of(tokenFile);
     List<FileWatch> watches =
         OtherFiles.watches(endpoint, null, token, findings.warnings(), terminal::warn);
     return new EndpointProcess<BrokerConfig>(endpoint, terminal, null)

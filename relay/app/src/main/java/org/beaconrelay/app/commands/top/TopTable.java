@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// A name ends its line. So no wide character shifts a figure, and no script that runs from right
 /// to left turns the columns around.
 final class TopTable<R> {
-  /// Makes a column at least five cells wide. Usual figures fit, so the columns do not jump.
-  private static final String FIGURE_HEADING = "%5s ";
-
-  private static final String NAME_HEADING = " %-5s";
   private static final int LEAST_NAME = 7;
 
   private final String noun;
@@ -48,7 +44,7 @@ final class TopTable<R> {
   <S> TopTable<R> figures(String heading, List<S> sources, Function<S, String> figure) {
     if (!sources.isEmpty()) {
       append(
-          FIGURE_HEADING.formatted(heading),
+          "%5s ".formatted(heading), // usual figures fit, so the columns do not jump
           sources.stream().map(source -> figure.apply(source) + " ").toList());
       figureColumns++;
     }
@@ -64,7 +60,7 @@ final class TopTable<R> {
   TopTable<R> names(String heading, Function<R, String> name, int cells) {
     String title = (rows.isEmpty() ? noun : heading).toUpperCase(Locale.ROOT);
     List<String> names = Screen.fit(rows.stream().map(name).toList(), Math.max(LEAST_NAME, cells));
-    append(NAME_HEADING.formatted(title), names.stream().map(" "::concat).toList());
+    append(" %-5s".formatted(title), names.stream().map(" "::concat).toList());
     return this;
   }
 
