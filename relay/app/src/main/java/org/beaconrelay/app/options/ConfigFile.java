@@ -92,7 +92,8 @@ public final class ConfigFile {
     values.lines.forEach(
         (option, inUse) -> {
           if (!differ(option, values.lines, next.lines)) {
-            lines.computeIfPresent(option, (_, line) -> line.with(inUse.text()));
+            lines.computeIfPresent(
+                option, (_, line) -> line.text().equals(inUse.text()) ? line : inUse);
           }
         });
     return next.withLines(lines);

@@ -172,6 +172,14 @@ final class ConfigReloadTest {
   }
 
   @Test
+  void aBlankWithinQuotesIsNoChange() throws Exception {
+    String text = AT_START + "access-log=\"calls.log \"\n";
+    Files.writeString(path, text);
+    reload = reloadOf(Flags.values(BridgeOptions.ALL, "--config", path.toString()), new Parts());
+    assertThat(problemWith(text)).isEmpty();
+  }
+
+  @Test
   void warnsOfTheTextAsAStartDoes() throws Exception {
     apply(AT_START + "service=c=unix:/run/db\\.sock");
     assertThat(log.toString(UTF_8)).contains("a backslash there is not part of the value");
