@@ -48,6 +48,7 @@ import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.testing.Needs;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,11 +100,11 @@ final class EndpointConfigTest {
     return Flags.values(options, all.toArray(String[]::new));
   }
 
-  private static CheckedBridge checkBridge(OptionReader in) {
+  private static @Nullable CheckedBridge checkBridge(OptionReader in) {
     return CheckedBridge.check(BridgeConfig.parse(in), Purpose.READ, in);
   }
 
-  private static CheckedBroker checkBroker(OptionReader in) {
+  private static @Nullable CheckedBroker checkBroker(OptionReader in) {
     return CheckedBroker.check(BrokerConfig.parse(in), Purpose.READ, in);
   }
 
@@ -376,7 +377,7 @@ final class EndpointConfigTest {
             "127.0.0.1:0",
             "--identity-store",
             "https://store");
-    assertThat(checkBroker(in).endpoint().identities()).hasSize(1);
+    assertThat(requireNonNull(checkBroker(in)).endpoint().identities()).hasSize(1);
     assertThat(in.problems().lines()).isEmpty();
   }
 

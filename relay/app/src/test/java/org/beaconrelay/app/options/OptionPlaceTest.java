@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -156,7 +157,8 @@ final class OptionPlaceTest {
     Set<String> places = new TreeSet<>();
     for (Pair pair : pairs) {
       parts("", pair.one()).keySet().stream()
-          .filter(name -> pair.differsIn(config -> parts("", config).get(name)))
+          .filter(
+              name -> pair.differsIn(config -> Optional.ofNullable(parts("", config).get(name))))
           .forEach(places::add);
     }
     return places;

@@ -61,7 +61,7 @@ final class PureParsingTest {
   @Test
   void theRecordingSeesFilesAndNames() throws Exception {
     assertThat(callersOfTheHost(() -> Files.exists(folder))).isNotEmpty();
-    assertThat(callersOfTheHost(() -> InetAddress.getByName("127.0.0.1"))).isNotEmpty();
+    assertThat(callersOfTheHost(() -> InetAddress.getAllByName("127.0.0.1"))).isNotEmpty();
   }
 
   /// Each option with good and bad values, and each source of values.

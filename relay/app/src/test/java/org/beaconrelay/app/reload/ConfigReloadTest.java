@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.beaconrelay.app.commands.bridge.BridgeConfig;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.ConfigFile;
@@ -72,7 +73,7 @@ final class ConfigReloadTest {
   private <C extends RoleConfig> ConfigReload<C> reloadOf(OptionReader in, Reloadable<C> parts) {
     return new ConfigReload<>(
         "bridge",
-        ConfigFile.of(in.values()),
+        Objects.requireNonNull(ConfigFile.of(in.values())),
         parts.parse(in),
         parts,
         () -> steps.add("applied"),

@@ -262,7 +262,12 @@ public abstract class ReloadProperty<C extends RoleConfig> {
       started = start(config, in, terminal);
       reload =
           new ConfigReload<>(
-              "role", ConfigFile.of(in.values()), config, started.reloadable(), () -> {}, terminal);
+              "role",
+              Objects.requireNonNull(ConfigFile.of(in.values())),
+              config,
+              started.reloadable(),
+              () -> {},
+              terminal);
     }
 
     /// @return false if the reload is refused

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.endpoint.EndpointReloadProperty;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -64,7 +65,7 @@ final class BridgeReloadPropertyTest extends EndpointReloadProperty<BridgeConfig
   @Override
   protected Started<BridgeConfig> start(BridgeConfig config, OptionReader in, Terminal terminal)
       throws IOException {
-    CheckedBridge checked = CheckedBridge.check(config, Purpose.START, in);
+    CheckedBridge checked = Objects.requireNonNull(CheckedBridge.check(config, Purpose.START, in));
     assertThat(in.problems().lines()).isEmpty();
     return start(
         checked.endpoint(), new BridgeStarter(checked, List.of(), null, terminal), terminal);

@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.beaconrelay.app.endpoint.EndpointReloadProperty;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -52,7 +53,7 @@ final class BrokerReloadPropertyTest extends EndpointReloadProperty<BrokerConfig
   @Override
   protected Started<BrokerConfig> start(BrokerConfig config, OptionReader in, Terminal terminal)
       throws IOException {
-    CheckedBroker checked = CheckedBroker.check(config, Purpose.START, in);
+    CheckedBroker checked = Objects.requireNonNull(CheckedBroker.check(config, Purpose.START, in));
     assertThat(in.problems().lines()).isEmpty();
     return start(checked.endpoint(), new BrokerStarter(checked, List.of(), terminal), terminal);
   }

@@ -55,7 +55,7 @@ final class RelayConfigTest {
   private Problems problems = new Problems();
 
   /// Reads `--option value` pairs, behind `--tls off`. Of the last check.
-  private Findings findings;
+  private Findings findings = Flags.values(RelayOptions.ALL);
 
   private CheckedRelay read(String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
@@ -345,9 +345,10 @@ final class RelayConfigTest {
     Path chain = Files.writeString(keys.resolve("replica.pem"), own.certificatePem());
     Path key = Files.writeString(keys.resolve("replica.key"), own.keyPem());
     String flags =
-        "--cluster-listen 127.0.0.1:65535 --cluster-dns replica.test --cluster-cert %s --cluster-ca"
-            + " %1$s --cluster-key %s";
-    assertThat(problemsOf(flags.formatted(chain, key).split(" ", -1)))
+        ("--cluster-listen 127.0.0.1:65535 --cluster-dns replica.test --cluster-cert %s"
+             + " --cluster-ca %1$s --cluster-key %s")
+            .formatted(chain, key);
+    assertThat(problemsOf(flags.split(" ", -1)))
         .containsExactly(
             "flag --cluster-listen \"127.0.0.1:65535\": must leave the next port for hops: use a"
                 + " lower one");

@@ -18,6 +18,7 @@ final class RulesReloadTest {
   /// With another option that is lost, and that needs a restart.
   @ParameterizedTest
   @ValueSource(strings = {"log-level=info", "log-level=info\nallow-from=0"})
+  @SuppressWarnings("NullAway") // a refused file reaches neither relay nor terminal
   void keepsTheLastAllowFrom(String text, @TempDir Path folder) throws IOException {
     Path path = folder.resolve("relay.conf");
     Files.writeString(path, "log-level=info\nallow-from=10.0.0.0/8\ndrain-timeout=1s");
