@@ -346,7 +346,7 @@ final class RelayConfigTest {
     Path key = Files.writeString(keys.resolve("replica.key"), own.keyPem());
     String flags =
         ("--cluster-listen 127.0.0.1:65535 --cluster-dns replica.test --cluster-cert %s"
-             + " --cluster-ca %1$s --cluster-key %s")
+                + " --cluster-ca %1$s --cluster-key %s")
             .formatted(chain, key);
     assertThat(problemsOf(flags.split(" ", -1)))
         .containsExactly(
