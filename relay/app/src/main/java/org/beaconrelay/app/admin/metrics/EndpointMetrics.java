@@ -72,7 +72,7 @@ public final class EndpointMetrics {
               EndpointMetrics::relayTunnels),
           gauge(
               "beacon_endpoint_sessions",
-              "Open sessions. The connections of one session share tunnels.",
+              "Open sessions. A session joins one broker process and one bridge process.",
               status -> status.sessions().open()),
           counter(
               "beacon_endpoint_connection_moves_total",
@@ -80,7 +80,7 @@ public final class EndpointMetrics {
               status -> status.sessions().moves()),
           gauge(
               "beacon_endpoint_longest_pause_seconds",
-              "Longest pause that a move to another tunnel has caused since this process began.",
+              "Longest pause of a connection that moved to another tunnel, since process start.",
               status -> status.sessions().longestPauseMs() / 1_000.0),
           gauge(
               "beacon_endpoint_connections",
@@ -123,7 +123,7 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_buffer_bytes",
               "Memory for data that waits for a socket or for the peer's acknowledgement. It"
-                  + " includes the growth of the kernel's socket buffers.",
+                  + " includes kernel socket buffers, as far as they exceed their initial size.",
               status -> status.sessions().bufferBytes()),
           gauge(
               "beacon_endpoint_buffer_limit_bytes",
@@ -140,8 +140,8 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_round_trip_seconds",
               "relay, tunnel",
-              "Latest round-trip time of a tunnel, including queues. A bridge shows the 16 oldest"
-                  + " tunnels of each relay address.",
+              "Latest round-trip time of a tunnel, including queues. A bridge shows only its 16"
+                  + " oldest tunnels for each relay address.",
               EndpointMetrics::roundTrips),
           counter(
               "beacon_endpoint_problems_total",
@@ -149,11 +149,11 @@ public final class EndpointMetrics {
               EndpointStatus::problems),
           gauge(
               "beacon_endpoint_certificate_expiry_timestamp_seconds",
-              "Unix time when the certificate or the bridge CA expires, whichever is first.",
+              "Unix time when this endpoint's certificate or its CA expires, whichever is first.",
               status -> status.certificateExpires().getEpochSecond()),
           gauge(
               "beacon_endpoint_certificate_lifetime_seconds",
-              "Total lifetime of the certificate or the bridge CA, whichever expires first.",
+              "Total lifetime of this endpoint's certificate or its CA, whichever expires first.",
               status -> Validity.lifetime(status.expiring()).toSeconds()));
 
   private EndpointMetrics() {}

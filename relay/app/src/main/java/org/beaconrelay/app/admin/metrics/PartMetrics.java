@@ -28,14 +28,14 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
               LIST_AGE,
               "",
               "With an identity: time since the list of brokers was read. The bridge does not know"
-                  + " of newer revocations.",
+                  + " of revocations made since then.",
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .map(list -> new Sample(list.age().toMillis() / 1_000.0))),
           gauge(
               "beacon_bridge_broker_list_max_age_seconds",
               "",
-              "Value of --store-max-age. A bridge whose list is this old serves no broker.",
+              "Value of --store-max-age. The bridge stops serving when its list reaches this age.",
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .filter(list -> list.maxAge().isPositive())
@@ -50,12 +50,12 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           counter(
               "beacon_bridge_access_log_lost_total",
               "",
-              "With --access-log: lines lost to a write error or to the limit for each broker.",
+              "With --access-log: lines not written, because of an error or a limit of the log.",
               parts -> Stream.ofNullable(parts.log).map(log -> new Sample(log.dropped()))),
           gauge(
               "beacon_endpoint_invitation_expiry_timestamp_seconds",
               "broker",
-              "Unix time when a reusable invitation expires. A broker leaves the label empty.",
+              "Unix time when a reusable invitation expires.",
               parts -> parts.invitations(invitation -> invitation.end().getEpochSecond())),
           gauge(
               "beacon_endpoint_invitation_lifetime_seconds",

@@ -37,7 +37,7 @@ public record ProcessMetrics(
               now -> now.service.notApplied().isEmpty() ? 1 : 0),
           gauge(
               "beacon_restart_pending",
-              "1 if a restart by systemd has not succeeded, so the old process is still serving.",
+              "1 if this process still serves after systemctl restart: no new one has taken over.",
               now -> now.service.isRestartPending() ? 1 : 0),
           gauge("process_open_fds", "Open file descriptors.", now -> now.stats.openFds()),
           gauge("process_max_fds", "Limit on file descriptors.", ProcessMetrics::openFiles),
@@ -51,7 +51,7 @@ public record ProcessMetrics(
               now -> now.stats.residentBytes()),
           gauge(
               "process_start_time_seconds",
-              "Unix time of the start.",
+              "Unix time when the process started.",
               _ -> ProcessStats.started().toEpochMilli() / MS_PER_S),
           gauge(
               "beacon_heap_used_bytes",

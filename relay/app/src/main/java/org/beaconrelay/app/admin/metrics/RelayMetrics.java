@@ -47,7 +47,7 @@ public record RelayMetrics(
               now -> Sample.each(LinkRefusal.values(), now.relay::count)),
           count(
               "beacon_untold_links_total",
-              "Links over a limit that got a reset and no reject code, to save a TLS handshake.",
+              "Rejected links that the relay reset without sending a reject code.",
               Counter.CLOSED_UNTOLD),
           count(
               "beacon_delayed_links_total",
@@ -148,7 +148,7 @@ public record RelayMetrics(
               Counter.RATE_WAITS),
           count(
               "beacon_accept_pauses_total",
-              "Pauses in accepting, for lack of file descriptors.",
+              "Pauses in accepting links, for lack of file descriptors.",
               Counter.ACCEPT_PAUSES),
           timing(
               "beacon_handshake_seconds",
@@ -161,7 +161,7 @@ public record RelayMetrics(
               ShardTiming.PAIRING),
           timing(
               "beacon_event_loop_delay_seconds",
-              "Delay of a new task on an event loop, measured every 5 s and at each scrape.",
+              "Time that a new task waits for an event loop, sampled every 5 s and at each scrape.",
               ShardTiming.LOOP_DELAY),
           gauge(
               "beacon_event_loops",
@@ -196,7 +196,7 @@ public record RelayMetrics(
               now -> now.facts.absentMembers().size()),
           gauge(
               "beacon_replicas_enabled",
-              "1 with --cluster-listen.",
+              "1 if --cluster-listen is set.",
               now -> now.facts.cluster() == null ? 0 : 1),
           counter(
               "beacon_replica_changes_total",
@@ -261,7 +261,7 @@ public record RelayMetrics(
               "beacon_self_audit_failures_total",
               "Self-audits that found a difference.",
               now -> now.audit.failures()),
-          count("beacon_bugs_total", "Links closed because of a defect.", Counter.BUGS));
+          count("beacon_bugs_total", "Links closed because of a bug in Beacon.", Counter.BUGS));
 
   private Stream<BridgeCas.Ca> cas() {
     return Stream.concat(

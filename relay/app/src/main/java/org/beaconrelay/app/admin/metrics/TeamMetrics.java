@@ -19,7 +19,7 @@ public final class TeamMetrics {
           counter(
               "beacon_team_bytes_total",
               "name, direction",
-              "Bytes delivered to the team's endpoints at this replica. Add up all replicas.",
+              "Bytes delivered to the team's endpoints here. Sum over replicas for the total.",
               now -> now.series().stream().flatMap(TeamMetrics::bytes)),
           counter(
               "beacon_team_pairs_opened_total",
@@ -35,7 +35,7 @@ public final class TeamMetrics {
           counter(
               "beacon_team_limited_links_total",
               "name",
-              "Links rejected at the team's max-links.",
+              "Links rejected because the team had reached its max-links.",
               byTeam(row -> row.counts().refusedLinks())),
           gauge(
               "beacon_team_brokers_without_bridge",
