@@ -36,7 +36,7 @@ final class MessagesDocTest {
       List.of(
           // Denials of access.
           new DeadEnd("AccessChecks", "DeniedException"),
-          new DeadEnd("RuleChecks", "DeniedException"),
+          new DeadEnd("RuleChecks", "DeniedException", "TokenChecks", "InvitedBrokers"),
           // Reloads and take-overs.
           new DeadEnd(
               "FileWatch", "ConfigReload", "ConfigFile", "BrokerReload", "RelayReload", "HashList"),
