@@ -66,7 +66,7 @@ record RunPage(
     return Page.of("beacon load " + scenario.name(), sections);
   }
 
-  /// The same verdict as on the terminal.
+  /// The verdict that the terminal shows too.
   private Section verdict() {
     List<String> findings = new ArrayList<>(timeline.verdict());
     String partial = result.facts().get(LoadCommand.PARTIAL);

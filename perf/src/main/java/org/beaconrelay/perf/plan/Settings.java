@@ -70,7 +70,7 @@ final class Settings {
     return new LinkedHashMap<>(lines);
   }
 
-  /// The same lines, and one for each of `options` that the user has set. A chart does not read
+  /// The [#lines], and one line for each of `options` that the user has set. A chart does not read
   /// their file.
   Map<String, String> linesWith(List<Option<?>> options) {
     Map<String, String> all = lines();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The options of both bridge and broker, with the content of the files that they name.
 ///
 /// @param identities one for each bridge CA; none if the identity has no certificate files
-/// @param warnings that were logged of these options, so that a renewal does not repeat them
+/// @param warnings the warnings of the start, so that a renewal does not repeat them
 public record CheckedEndpoint(
     EndpointConfig config,
     IdentityConfig identity,
@@ -70,7 +70,7 @@ public record CheckedEndpoint(
     }
   }
 
-  /// The same with the certificate files as they are now.
+  /// A copy with the certificate files as they are now.
   ///
   /// @param fromBridge see [RelayDefaults#accepted]
   CheckedEndpoint readAgain(Map<String, String> fromBridge, Consumer<String> onWarning)
@@ -87,7 +87,7 @@ public record CheckedEndpoint(
     return new CheckedEndpoint(config, identity, next, renewed, admin, warnings);
   }
 
-  /// The same with other relays and pins. It reads no file.
+  /// A copy with other relays and pins. It reads no file.
   ///
   /// @return null if there is no relay
   @Nullable CheckedEndpoint with(

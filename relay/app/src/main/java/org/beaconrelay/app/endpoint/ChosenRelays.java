@@ -69,7 +69,7 @@ public record ChosenRelays(
     return passedOn(route.relays());
   }
 
-  /// The same, with only some of the relays.
+  /// The options for brokers, with only some of the relays.
   public Map<String, String> passedOn(List<HostPort> some) {
     return new RelayNames(some, pins).passedOn(!(route.trust() instanceof RelayTrust.Plain));
   }

@@ -122,7 +122,7 @@ public final class ConfigFile {
     return changes;
   }
 
-  /// The same file with the values of a [#read].
+  /// The next state of this file, with the values of a [#read].
   public ConfigFile with(OptionValues next) {
     Map<Option<?>, Setting> lines = new HashMap<>(settled);
     next.lines.forEach(

@@ -18,7 +18,7 @@ final class ConfigText {
 
   private ConfigText() {}
 
-  /// The same values, with the lines that their file has now.
+  /// A copy of the values, with the lines that their file has now.
   static OptionValues addTo(OptionValues values, Problems problems) {
     Setting config = values.given.get(OptionSet.CONFIG);
     Path path =

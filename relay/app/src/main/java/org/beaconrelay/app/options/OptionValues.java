@@ -44,7 +44,7 @@ public final class OptionValues {
     return new OptionValues(options, given, Map.of(), environment);
   }
 
-  /// The same flags and variables, with the lines of this text.
+  /// A copy with these flags and variables, and the lines of this text.
   ///
   /// @param file only for messages
   OptionValues withFile(Path file, String text, Problems problems) {

@@ -15,7 +15,7 @@ public final class Problems {
 
   /// @param place its text begins the line. It is made late, because a [Setting.Label] can look at
   ///   a file, and parsing must not.
-  /// @param rank the position of its option in the help; -1 without an option
+  /// @param rank the position of its option in the `config` line; -1 without an option
   private record Problem(int rank, Object place, String advice) {}
 
   private final Set<Problem> problems = new LinkedHashSet<>();
@@ -54,7 +54,7 @@ public final class Problems {
     return problems.isEmpty();
   }
 
-  /// The errors in the order of the help, whichever step has found them.
+  /// The errors in the order of the `config` line, whichever step has found them.
   public List<String> lines() {
     // A label scans its whole value, and a long list can have a problem for each entry.
     Map<Object, String> places = new HashMap<>();

@@ -57,10 +57,10 @@ public final class ServiceTable<S extends Service> {
     return offer;
   }
 
-  /// Whether a connection to an earlier row may continue. Its grant must still be given, and so
-  /// must what depends on the single connection. Its broker can be allowed a default service, and
-  /// not a named one that is called the same. And the service can have trusted its caller's
-  /// address.
+  /// Whether a connection to an earlier row may continue. The row's grant must still be given. The
+  /// service must still be the default one, or still a named one, because a broker can be allowed
+  /// only one kind. If the service was told the caller's address, that address must still be passed
+  /// on, because the service can have trusted it.
   public boolean continues(Service earlier, OpenRequest request) {
     return grants.include(earlier.grant())
         && earlier.isDefault() == requireNonNull(find(earlier.name())).isDefault()

@@ -9,7 +9,7 @@ public enum LinkRefusal {
   MAX_LINKS(RejectReason.RELAY_FULL),
   /// The relay has reached its limit on links that have not announced yet.
   MAX_PENDING(RejectReason.RELAY_FULL),
-  /// The same limit for one source address.
+  /// The source address has reached its limit on links that have not announced yet.
   MAX_PENDING_PER_ADDRESS(RejectReason.ADDRESS_LIMIT),
   /// The source address has reached its limit on open links.
   MAX_LINKS_PER_ADDRESS(RejectReason.ADDRESS_LIMIT),
