@@ -2,7 +2,8 @@ package org.beaconrelay.app.options;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.WrappedText;
 import picocli.CommandLine.Help;
@@ -17,14 +18,14 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// format, which the class-data archive accepts only if they are not linked.
 ///
 /// @param ofService the options of a service; empty for a command with annotations
-/// @param isReloadable whether a reload applies an option
-public record OptionHelp(List<Option<?>> ofService, Predicate<Option<?>> isReloadable)
+/// @param reloadable the options that a reload applies; a start that prints no help does not ask
+public record OptionHelp(List<Option<?>> ofService, Supplier<Set<Option<?>>> reloadable)
     implements IHelpSectionRenderer {
   private static final int COLUMN = 31;
   private static final int WIDTH = 80;
 
   public OptionHelp(List<Option<?>> options) {
-    this(options, _ -> false);
+    this(options, Set::of);
   }
 
   /// An option, as help and docs/reference.md show it.
@@ -63,6 +64,7 @@ public record OptionHelp(List<Option<?>> ofService, Predicate<Option<?>> isReloa
 
   @Override
   public String render(Help help) {
+    Set<Option<?>> atReload = reloadable.get();
     List<String> lines = new ArrayList<>();
     for (OptionGroup group : OptionGroup.values()) {
       add(
@@ -71,7 +73,7 @@ public record OptionHelp(List<Option<?>> ofService, Predicate<Option<?>> isReloa
           group.heading,
           ofService.stream()
               .filter(option -> option.group() == group)
-              .map(option -> Entry.of(option, isReloadable.test(option))));
+              .map(option -> Entry.of(option, atReload.contains(option))));
     }
     CommandSpec command = help.commandSpec();
     add(lines, help, "Arguments", command.positionalParameters().stream().map(Entry::of));

@@ -2,6 +2,7 @@ package org.beaconrelay.app.options;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
@@ -93,12 +94,13 @@ public abstract class ServiceCommand<C extends RoleConfig> implements Subcommand
         .sectionMap()
         .put(
             UsageMessageSpec.SECTION_KEY_OPTION_LIST,
-            new OptionHelp(options.all(), this::isReloadable));
+            new OptionHelp(options.all(), this::reloadable));
     return spec;
   }
 
-  public boolean isReloadable(Option<?> option) {
-    return OptionReader.reloadableBy(this::parse).contains(option);
+  /// The options that a reload applies.
+  public Set<Option<?>> reloadable() {
+    return OptionReader.reloadableBy(this::parse);
   }
 
   @Override

@@ -55,7 +55,9 @@ final class OptionDocTest {
         command.startsWith("relay")
             ? new RelayCommand()
             : command.startsWith("bridge") ? new BridgeCommand() : new BrokerCommand();
-    check(command, options.stream().map(each -> Entry.of(each, role.isReloadable(each))).toList());
+    check(
+        command,
+        options.stream().map(each -> Entry.of(each, role.reloadable().contains(each))).toList());
   }
 
   private static void check(String command, List<Entry> options) throws IOException {

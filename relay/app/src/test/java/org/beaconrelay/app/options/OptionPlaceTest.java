@@ -43,7 +43,7 @@ final class OptionPlaceTest {
       assertThat(pairs).as("two valid values of %s in SampleRole", option.key()).isNotEmpty();
       Set<String> places = places(pairs);
       assertThat(places).as("the place of %s in the record", option.key()).isNotEmpty();
-      boolean isReloadable = role.command().isReloadable(option);
+      boolean isReloadable = role.command().reloadable().contains(option);
       assertThat(places)
           .as("the place of %s, which %s", option.key(), isReloadable ? "reloads" : "is fixed")
           .allMatch(place -> AT_RELOAD.contains(place) == isReloadable);

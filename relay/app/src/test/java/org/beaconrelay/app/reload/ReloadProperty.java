@@ -108,7 +108,7 @@ public abstract class ReloadProperty<C extends RoleConfig> {
   @Test
   final void aReloadEqualsAStartOrChangesNothing(Random random) throws Exception {
     List<String> reloadable =
-        options.own().stream().filter(command::isReloadable).map(Option::key).toList();
+        options.own().stream().filter(command.reloadable()::contains).map(Option::key).toList();
     assertThat(values.keySet()).as("the options that this test draws").containsAll(reloadable);
 
     // Further chains run if chance has left out an option.
